@@ -23,7 +23,7 @@ measuring_tests = ['soak']
 computing_tests = [
   'sim', 'sim_raft', 'sim_join', 'hostile_fuzz', 'peer_fuzz', 'etcd_files_fuzz', 'wal_fuzz',
   'sim_sqlite', 'boltfile', 'config', 'datadir', 'sim_founding', 'etcd_directory', 'wal', 'mvcc',
-  'sim_mistakes', 'sim_uploads',
+  'sim_mistakes', 'sim_uploads', 'sim_overload',
 ]
 # The longest first, so that no long test runs alone at the end.
 long_tests = [

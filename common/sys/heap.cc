@@ -80,7 +80,8 @@ std::size_t resident_anonymous_bytes() {
   std::size_t size = 0;
   std::size_t resident = 0;
   std::size_t shared = 0;
-  if (!(std::ifstream{"/proc/self/statm"} >> size >> resident >> shared)) {
+  // gVisor reports no shared pages, so mapped files would count as heap.
+  if (!(std::ifstream{"/proc/self/statm"} >> size >> resident >> shared) || shared == 0) {
     return heap_use().used_bytes;
   }
   return (resident - shared) * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));

@@ -380,6 +380,12 @@ void Judge::check_member(const MemberState& member) {
         name + " delays reads, because slow clients hold all of its memory for responses.",
         "Look for clients that download long responses slowly, and let them paginate. Or raise "
         "the member's memory limit, or --client-memory-bytes.");
+  } else if (member.clients_shed > 0) {
+    add(Health::warning, "client-memory",
+        fmt::format("{} has recently cut off {} {} to free memory.", name, member.clients_shed,
+                    member.clients_shed == 1 ? "client" : "clients"),
+        "Its server log has the reason and an address. Repair a stalled client, or raise the "
+        "member's memory limit.");
   }
   if (!has_quorum_) return;
   if (member.is_starting) {

@@ -151,6 +151,7 @@ void take_metrics(std::string_view page, MemberState& member) {
   member.size = gauge(page, "etcd_mvcc_db_total_size_in_bytes").value_or(0);
   member.size_in_use = gauge(page, "etcd_mvcc_db_total_size_in_use_in_bytes").value_or(0);
   member.quota = gauge(page, "etcd_server_quota_backend_bytes").value_or(0);
+  member.clients_shed = gauge(page, "quorate_client_connections_shed_lately").value_or(0);
   for (const Metric& metric : metrics_named(page, "quorate_disk_available_bytes")) {
     member.is_disk_full = metric.value < kDiskSpaceMin;  // false for NaN: not measured yet
   }

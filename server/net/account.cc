@@ -1,6 +1,7 @@
 #include "server/net/account.h"
 
 #include <algorithm>
+#include <ostream>
 #include <utility>
 #include <vector>
 
@@ -9,103 +10,43 @@
 namespace quorate::net {
 namespace {
 
-using std::chrono::milliseconds;
-
-constexpr milliseconds kStep{100};
-// TCP reopens the window of a slow reader in steps of some 400 kB, so it seems to pause for longer.
-constexpr milliseconds kReaderStallTime = 3 * Account::kStallTime;
-// Beyond the ceiling, there is no time to wait for kStallTime.
-constexpr milliseconds kPause{500};
-constexpr milliseconds kLongPause{3000};
-constexpr milliseconds kSlowLag{250};
-// A client makes progress if it would move all that it owes in this many times kStallTime. So a
-// trickle does not count, and neither does one live stream beside a thousand stalled ones.
-constexpr std::size_t kPartsOfDebt = 64;
-// A few of the largest requests fit, however small the limit is.
-constexpr std::size_t kInputBytesMin = std::size_t{64} << 20;
-
-// A client may finish its uploads only in turn, so one that we hold back is not stalled. But the
-// gate holds back a client with many unfinished uploads until it has finished them.
-bool is_held_back(const Holder& holder) {
-  return holder.bytes(Use::excused) > 0 && holder.owed(Use::input) <= holder.account().limit() / 16;
+bool is_large_and_idle(const Holder& holder) {
+  return holder.total() > kSmallResponseBytes && !holder.is_working();
 }
 
-bool waits_for_us(const Holder& holder) {
-  return (is_held_back(holder) || holder.bytes(Use::relayed) > 0) &&
-         holder.owed(Use::output) <= kSmallBytes;
-}
-
-milliseconds idle_time(const Holder& holder) {
-  return waits_for_us(holder) ? milliseconds{} : holder.account().now() - holder.progress_time();
-}
-
-// A small client that has worked for a while may pause as long, so it outlasts a flood of new ones.
-bool is_ordinary_at_work(const Holder& holder) {
-  if (holder.bytes(Use::standing) > 4 * kSmallBytes || holder.bytes(Use::input) > 2 * kSmallBytes ||
-      holder.total() > 2 * kOwnBytes) {
-    return false;
-  }
-  const milliseconds worked = std::min(holder.progress_time() - holder.start_time(), kLongPause);
-  const milliseconds pause = holder.bytes(Use::output) > kSmallBytes ? 2 * kStep : kPause + worked;
-  return holder.account().now() - holder.progress_time() <= pause;
-}
-
-// Its memory will soon be free anyway.
-bool is_downloading_quickly(const Holder& holder) {
-  return holder.bytes(Use::output) > holder.total() / 2 && idle_time(holder) <= kPause &&
-         (waits_for_us(holder) || holder.overdue_time() <= milliseconds{});
-}
-
-// Bytes weigh up to 1,024 times as much the longer their client is slow or idle. So a busy client
-// with 500 streams outlasts a crowd of idle connections, but one with 50,000 streams does not.
-// Those of a client that waits for the server weigh an eighth.
-std::size_t weight_of(const Holder& holder) {
-  if (is_ordinary_at_work(holder) || is_downloading_quickly(holder)) return 0;
-  if (waits_for_us(holder)) return holder.weight();
-  const milliseconds idle = idle_time(holder);
-  const milliseconds late = idle > kPause ? idle : holder.overdue_time();
-  const auto factor = std::clamp<milliseconds::rep>(late / kStep * 16, 1, 1024);
-  return 8 * holder.weight() * static_cast<std::size_t>(factor);
-}
-
-std::chrono::microseconds time_to_move(std::size_t bytes) {
-  return std::chrono::microseconds{bytes / 2};
+// The highest rank is closed first: large holders that do nothing, and of those the anonymous ones.
+// The transfers of a working client will end by themselves, so they count little.
+std::pair<int, std::size_t> rank_near_limit(const Holder& holder) {
+  const std::size_t total = holder.total();
+  if (is_large_and_idle(holder)) return {holder.is_authenticated() ? 1 : 2, total};
+  const std::size_t moving = holder.bytes(Use::output) + holder.bytes(Use::socket) +
+                             std::min(holder.bytes(Use::input), holder.bytes(Use::uploading));
+  return {0, total - std::min(total, moving) + margin_of(moving)};
 }
 
 }  // namespace
 
 // ---- Counting
 
-std::size_t Balance::owed(Use use) const {
-  const std::size_t held = bytes(use);
-  return held - std::min(held, bytes(use == Use::input ? Use::excused : Use::relayed));
-}
-
 void Balance::change(Use use, std::size_t from, std::size_t to) {
   const std::size_t before =
       bytes_[static_cast<std::size_t>(use)].fetch_add(to - from, std::memory_order_relaxed);
   ENSURE(before >= from);
-  if (use == Use::relayed) change(Use::output, from, to);
 }
 
 void Charge::change(Holder& holder, std::size_t bytes) {
   if (holder_ == nullptr) holder_ = &holder;
   ENSURE(holder_ == &holder);
-  // The time of a stall begins when the client begins to owe something.
-  if (use_ != Use::standing && use_ != Use::socket) holder.waits();
-  if (use_ == Use::output && bytes_ > kSmallBytes && bytes <= kSmallBytes) holder.finished();
   holder.change(use_, bytes_, bytes);
   holder.account().change(use_, std::exchange(bytes_, bytes), bytes);
 }
 
-Holder::Holder(std::shared_ptr<Account> account, std::string address, std::function<void()> close)
+Holder::Holder(std::shared_ptr<Account> account, std::string address, Shedder shed)
     : account_{std::move(account)},
       address_{std::move(address)},
-      close_{std::move(close)},
+      shed_{std::move(shed)},
       start_time_{account_->now()},
-      progress_time_{start_time_},
-      debt_time_{start_time_},
-      pace_time_{start_time_} {
+      work_time_{start_time_} {
   const std::scoped_lock lock{account_->mutex_};
   account_->holders_.push_back(*this);
 }
@@ -118,175 +59,121 @@ Holder::~Holder() {
 
 void Holder::closed() {
   const std::scoped_lock lock{account_->mutex_};
-  close_ = nullptr;
+  shed_ = nullptr;
 }
 
-void Holder::moved(std::size_t bytes) {
-  if (this->bytes(Use::output) > kSmallBytes && keeps_memory()) account_->slowly_read_ += bytes;
-  const std::chrono::microseconds now = account_->now();
-  pace_time_.store(std::min(now, pace_time_.load() + time_to_move(bytes)),
-                   std::memory_order_relaxed);
-  moved_bytes_ += bytes;
-  if (moved_bytes_ <= debt() / kPartsOfDebt) return;
-  moved_bytes_ = 0;
-  note_progress();
+void Holder::works() {
+  work_time_.store(account_->now(), std::memory_order_relaxed);
 }
 
-void Holder::waits() {
-  if (debt() > kSmallBytes) return;
-  note_progress();
-  debt_time_.store(account_->now(), std::memory_order_relaxed);
-  pace_time_.store(account_->now(), std::memory_order_relaxed);
+bool Holder::is_working() const {
+  return account_->now() - work_time_.load() <= kMoment;
 }
 
-milliseconds Holder::overdue_time() const {
-  if (debt() <= kSmallBytes) return account_->now() - progress_time();
-  return lag() - std::chrono::ceil<milliseconds>(time_to_move(debt()));
-}
-
-milliseconds Holder::lag() const {
-  if (debt() <= kSmallBytes) return {};
-  return std::chrono::floor<milliseconds>(account_->now() - pace_time_.load());
-}
-
-bool Holder::is_slow() const {
-  return lag() >= kSlowLag;
-}
-
-// A response of 100 MB blocks others for long even at a good pace.
-bool Holder::keeps_memory() const {
-  return is_slow() ||
-         (debt() > kSmallBytes && account_->now() - debt_time_.load() >= Account::kStallTime);
-}
-
-void Holder::note_request() {
-  request_time_ = account_->now();
+void Holder::sent(std::size_t bytes) {
+  if (bytes > 0) works();
+  if (const std::size_t ahead = small_ahead_; ahead > 0) small_ahead_ -= std::min(ahead, bytes);
 }
 
 bool Holder::must_await_turn() const {
-  return account_->is_input_full() && owed(Use::input) == 0;
+  return account_->is_input_full() && bytes(Use::uploading) == 0;
 }
 
-void Holder::note_progress() {
-  progress_time_.store(account_->now(), std::memory_order_relaxed);
+// ---- Measured memory
+
+Account::Account(std::size_t limit, std::size_t memory)
+    : limit_{std::min(limit, kNoLimit)},
+      memory_{std::min(memory, kNoLimit)},
+      margin_{std::clamp(kMarginBytesMin, margin_of(memory_), large_part(memory_))} {}
+
+void Account::measured(std::size_t bytes) {
+  uncounted_bytes_ = static_cast<std::ptrdiff_t>(bytes - total());
 }
 
-std::size_t Account::slow_bytes(Use use) {
-  if (now() >= next_count_) {
-    next_count_ = now() + kStep / 2;
-    slow_input_ = slow_output_ = slow_readers_ = 0;
-    const std::scoped_lock lock{mutex_};
-    for (const Holder& holder : holders_) {
-      if (!holder.keeps_memory()) continue;
-      slow_input_ += holder.owed(Use::input);
-      slow_output_ += holder.owed(Use::output);
-      if (holder.owed(Use::output) > kSmallBytes) ++slow_readers_;
-    }
-  }
-  return std::min(use == Use::input ? slow_input_ : slow_output_, owed(use));
+std::size_t Account::process_bytes() const {
+  return static_cast<std::size_t>(
+      std::max<std::ptrdiff_t>(0, static_cast<std::ptrdiff_t>(total()) + uncounted_bytes_));
 }
 
-// ---- Closing
+// A response exists twice while it is built: as rows, and as a message or JSON.
+bool Account::is_short() const {
+  const std::size_t coming = 2 * bytes(Use::building);
+  return total() + coming > margin_of(memory_) && process_bytes() + coming > memory_ - 3 * margin_;
+}
 
-template <class Held, class MayClose>
-void Account::close_largest(std::string_view reason, std::size_t bytes, Held held,
-                            MayClose may_close) {
+bool Account::accepts_clients() const {
+  return bytes(Use::connection) <= memory_ / 2 || process_bytes() <= memory_ - 2 * margin_;
+}
+
+// ---- Shedding
+
+template <class Held, class Rank>
+void Account::shed(Shed what, std::size_t bytes, Held held, Rank rank) {
   const std::scoped_lock lock{mutex_};
-  std::vector<std::pair<std::size_t, Holder*>> candidates;
+  std::vector<std::pair<std::pair<int, std::size_t>, Holder*>> ranked;
   std::size_t freed = 0;
   for (Holder& holder : holders_) {
-    if (!holder.close_) {
+    if (!holder.shed_) {
       freed += held(holder);
-    } else if (may_close(holder)) {
-      candidates.emplace_back(held(holder) * weight_of(holder), &holder);
+    } else if (held(holder) > 0) {
+      ranked.emplace_back(rank(holder), &holder);
     }
   }
-  std::ranges::reverse(candidates);  // among equals, the newest pays
-  std::ranges::stable_sort(candidates, std::greater{}, [](const auto& each) { return each.first; });
-  std::size_t count = 0;
-  while (count < candidates.size() && freed < bytes) freed += held(*candidates[count++].second);
-  candidates.resize(count);
-  for (const auto& [score, holder] : candidates) {
-    // If a large connection has to go anyway, the small ones before it need not.
-    if (const std::size_t own = held(*holder); own <= kSmallBytes && freed >= bytes + own) {
-      freed -= own;
-      continue;
-    }
-    closed_ = {closed_.connections + 1, closed_.bytes + holder->total(), holder->address_, reason};
-    std::exchange(holder->close_, nullptr)();
+  if (freed >= bytes) return;
+  std::ranges::stable_sort(ranked, std::greater{}, [](const auto& each) { return each.first; });
+  for (auto next = ranked.begin(); next != ranked.end() && freed < bytes; ++next) {
+    Holder& holder = *next->second;
+    const std::size_t own = held(holder);
+    freed += own;
+    closed_ = {closed_.connections + 1, closed_.bytes + own, holder.address_,
+               what == Shed::connection ? "out of memory" : "stalled"};
+    holder.shed_(what);
+    if (what == Shed::connection) holder.shed_ = nullptr;
   }
 }
 
-void Account::reclaim(Use use, std::size_t bytes) {
-  milliseconds& next = next_search_.at(static_cast<std::size_t>(use));
-  if (now() < next) return;
-  next = now() + kStep;
-  close_largest(
-      "stalled", bytes, [use](const Holder& holder) { return holder.owed(use); },
-      [this, use](const Holder& holder) {
-        if (use == Use::input && is_held_back(holder)) return false;
-        const milliseconds stall = use == Use::input ? kStallTime : kReaderStallTime;
-        return holder.owed(use) > kSmallBytes && now() - holder.progress_time() >= stall;
-      });
+void Account::end_stalled(Use stalled, std::size_t bytes) {
+  const auto held = [stalled](const Holder& holder) { return holder.bytes(stalled); };
+  shed(stalled == Use::stalled_input ? Shed::stalled_uploads : Shed::stalled_responses, bytes, held,
+       [&](const Holder& each) {
+         return std::pair{each.is_authenticated() ? 0 : 1, held(each)};
+       });
 }
 
-// One busy client that reads a hundred responses at once is slow on each connection, but not on all
-// together. Once a crowd has shown itself, each further wave of it gets only kPause.
-void Account::close_slow_readers(std::size_t bytes) {
-  const std::size_t slow = slow_bytes(Use::output);
-  const std::size_t output = owed(Use::output);
-  if (slow <= output / 2 || now() < slow_end_ + kStep) return;
-  const auto period = std::max(now() - slow_begin_, kReaderStallTime);
-  const std::size_t enough_per_ms = std::min<std::size_t>(500 * slow_readers_, 4000);
-  const bool has_moved = slowly_read_ > enough_per_ms * static_cast<std::size_t>(period.count());
-  if (now() - std::exchange(slow_end_, now()) >= kStallTime || has_moved) {
-    slow_begin_ = now() - kSlowLag;
-    slowly_read_ = 0;
+// Clients always keep a large part. If the store takes the rest, to close them would save nothing.
+void Account::end_turn(std::chrono::nanoseconds time) {
+  const auto turn = std::chrono::duration_cast<std::chrono::milliseconds>(time);
+  const bool is_new_tick = turn != last_turn_;
+  if (is_new_tick) now_ = now() + std::min(turn - std::exchange(last_turn_, turn), kMoment / 2);
+  const std::size_t held = total();
+  const std::size_t used = process_bytes();
+  if (used <= memory_ - margin_ || held <= large_part(memory_)) return;
+  const std::size_t excess = std::min(used - (memory_ - margin_), held - large_part(memory_));
+  // Other clients pay only if the idle ones are not enough to save half of the margin.
+  if (excess > margin_ / 2) {
+    shed(Shed::connection, excess - large_part(margin_), std::mem_fn(&Holder::total),
+         rank_near_limit);
+  } else if (is_new_tick) {
+    const auto idle = [](const Holder& each) { return is_large_and_idle(each) ? each.total() : 0; };
+    shed(Shed::connection, excess + margin_of(margin_), idle, rank_near_limit);
   }
-  if (now() - slow_begin_ < kReaderStallTime) return;
-  close_largest(
-      "slow", std::min(bytes, slow - output / 4),
-      [](const Holder& holder) { return holder.owed(Use::output); },
-      [](const Holder& holder) {
-        return holder.owed(Use::output) > kSmallBytes && holder.lag() >= kPause &&
-               !holder.is_link_full_;
-      });
 }
 
-void Account::end_turn(std::chrono::nanoseconds time, std::size_t ceiling) {
-  const auto turn = std::chrono::duration_cast<milliseconds>(time);
-  if (turn != last_turn_) now_ = now() + std::min(turn - std::exchange(last_turn_, turn), kStep);
-  const std::size_t unfinished = owed(Use::input);
-  if (unfinished > limit_ / 4) reclaim(Use::input, unfinished - limit_ / 8);
-  const std::size_t all = total();
-  const std::size_t eased = ceiling - ceiling / 4;
-  if (all > eased) reclaim(Use::output, all - eased);
-  // Flow control keeps the input far below these, unless clients ignore it, or send long messages
-  // on streams. An unfinished body may briefly take twice its size when its buffer grows.
-  const std::size_t input = bytes(Use::input);
-  const std::size_t input_max = std::max(limit_ + limit_ / 2, kInputBytesMin);
-  const std::size_t unfinished_max = std::max(limit_, ceiling / 4);
-  const std::size_t excess = std::max(input - std::min(input, input_max),
-                                      unfinished - std::min(unfinished, unfinished_max));
-  milliseconds& next = next_search_[static_cast<std::size_t>(Use::standing)];
-  if ((all <= ceiling && excess == 0) || now() < next) return;
-  next = now() + milliseconds{1};
-  const auto any = [](const Holder&) { return true; };
-  if (excess > 0) {
-    close_largest(
-        "too much input", excess, [](const Holder& holder) { return holder.bytes(Use::input); },
-        any);
+void Account::dump(std::ostream& out) const {
+  constexpr std::array<std::string_view, kUses> kNames{
+      "connection", "standing",   "input",    "output",        "socket",
+      "uploading",  "committing", "building", "stalled_input", "stalled_output"};
+  out << "client_memory limit=" << limit_ << " short=" << is_short();
+  for (std::size_t use = 0; use < kUses; ++use) {
+    out << ' ' << kNames.at(use) << '=' << bytes(static_cast<Use>(use));
   }
-  if (all <= ceiling) return;
-  close_largest("idle", all - ceiling + ceiling / 16, std::mem_fn(&Holder::total),
-                [](const Holder& holder) {
-                  return holder.total() > 2 * kSmallBytes && idle_time(holder) > kPause &&
-                         !is_ordinary_at_work(holder);
-                });
-  // Rather than an OOM kill, healthy clients pay too.
-  const std::size_t most = ceiling + limit_ / 4;
-  if (all <= most) return;
-  close_largest("out of memory", all - most + ceiling / 16, std::mem_fn(&Holder::total), any);
+  out << " shed=" << closed_.connections;
+  const std::scoped_lock lock{mutex_};
+  const auto largest = std::ranges::max_element(holders_, {}, &Holder::total);
+  if (largest != holders_.end() && largest->total() > 0) {
+    out << " largest=" << largest->address_ << " largest_bytes=" << largest->total();
+  }
+  out << '\n';
 }
 
 }  // namespace quorate::net

@@ -1,15 +1,14 @@
-// The memory that a member holds for its clients, by connection. Under pressure the holder pays:
-// the account closes the connections that hold the most and make no progress.
+// The memory that a member holds for its clients, and the two reasons to end their transfers. See
+// memory_policy.h.
 //
 //   Charge (a buffer) --> Holder (its connection) --> Account (all connections of a port)
 #pragma once
 
-#include <algorithm>
-#include <array>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <iosfwd>
 #include <mutex>
 #include <string>
 #include <string_view>
@@ -20,32 +19,31 @@
 
 namespace quorate::net {
 
-// Thread: main, but any for the const functions.
+// Thread: main, but any for the bytes, now() and is_input_full().
 class Account final : public Balance {
  public:
-  // A client that makes no progress for this long is stalled.
-  static constexpr std::chrono::milliseconds kStallTime{1000};
   static constexpr std::size_t kNoLimit = std::size_t{1} << 60;  // sums of it do not overflow
 
-  // `limit`: --client-memory-bytes. Nothing is closed unless the owner calls end_turn().
-  explicit Account(std::size_t limit = kNoLimit) : limit_{std::min(limit, kNoLimit)} {}
+  // `limit`: --client-memory-bytes. `memory`: the limit of the whole process.
+  explicit Account(std::size_t limit = kNoLimit, std::size_t memory = kNoLimit);
 
   [[nodiscard]] std::size_t limit() const { return limit_; }
-  // Flow control slows large uploads while this is true.
-  [[nodiscard]] bool is_input_full() const { return bytes(Use::input) > limit_ / 4; }
-  // Stands still while the main thread does, so that the server's pause is not a client's stall.
+  // Stands still while the main thread does, so that its pause makes no client idle.
   [[nodiscard]] std::chrono::milliseconds now() const { return now_; }
+  // While this is true, connections take little of a body before it has a reservation.
+  [[nodiscard]] bool is_input_full() const { return bytes(Use::input) > large_part(limit_); }
 
-  // Moves the clock. Closes stalled uploads if they fill the input, and any connections if the
-  // total exceeds `ceiling` or the input far exceeds the limit.
-  void end_turn(std::chrono::nanoseconds time, std::size_t ceiling);
-  // Closes stalled connections until `bytes` of this use will be free, or none is left.
-  void reclaim(Use use, std::size_t bytes);
-  // The input or output of slow clients and of long transfers, as of a moment ago.
-  [[nodiscard]] std::size_t slow_bytes(Use use);
-  // Call in every tick while responses wait for `bytes`. Closes slow readers if they have held most
-  // of the output for seconds, and hardly move even together. A full link is an excuse.
-  void close_slow_readers(std::size_t bytes);
+  // The whole process takes this much now. Until the next call, only the clients' part changes.
+  void measured(std::size_t bytes);
+  // True within three margins of the memory limit, if clients take a part in that. Budgets shrink.
+  [[nodiscard]] bool is_short() const;
+  // False if the connections themselves make memory short. To close them would only make them
+  // return.
+  [[nodiscard]] bool accepts_clients() const;
+  // Moves the clock. Within one margin of the memory limit, closes the largest holders.
+  void end_turn(std::chrono::nanoseconds time);
+  // Ends the largest stalled transfers, until `bytes` of them will be free.
+  void end_stalled(Use stalled, std::size_t bytes);
 
   struct Closed {
     std::uint64_t connections = 0;
@@ -54,26 +52,22 @@ class Account final : public Balance {
     std::string_view last_reason{};
   };
   [[nodiscard]] const Closed& closed() const { return closed_; }  // since the start
+  void dump(std::ostream& out) const;
 
  private:
   friend class Holder;
-  template <class Held, class MayClose>
-  void close_largest(std::string_view reason, std::size_t bytes, Held held, MayClose may_close);
+  [[nodiscard]] std::size_t process_bytes() const;
+  template <class Held, class Rank>
+  void shed(Shed what, std::size_t bytes, Held held, Rank rank);
 
   std::size_t limit_;
+  std::size_t memory_;
+  std::size_t margin_;
+  std::ptrdiff_t uncounted_bytes_ = 0;  // negative if the charges are too high
   std::atomic<std::chrono::milliseconds> now_{};
   std::chrono::milliseconds last_turn_{};
-  std::array<std::chrono::milliseconds, 3> next_search_{};  // by use; standing is for the total
-  std::size_t slow_input_ = 0;
-  std::size_t slow_output_ = 0;
-  std::size_t slow_readers_ = 0;
-  std::chrono::milliseconds next_count_{};  // of those three
-  // The period in which slow readers have kept responses waiting, and what they have read in it.
-  std::chrono::milliseconds slow_begin_{};
-  std::chrono::milliseconds slow_end_ = -kStallTime;
-  std::atomic<std::size_t> slowly_read_ = 0;
   Closed closed_;
-  std::mutex mutex_;  // connections begin and end on several threads
+  mutable std::mutex mutex_;  // connections begin and end on several threads
   boost::intrusive::list<Holder> holders_;
 };
 

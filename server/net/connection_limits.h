@@ -32,9 +32,11 @@ struct Limits {
   std::uint32_t connection_window_bytes = 4 * 1024 * 1024;
   // No more frames are made while this much output waits for the socket of one connection.
   std::size_t output_bytes_max = 256 * 1024;
-  // The kernel takes no more output while it holds this much unsent for one socket. The receive
-  // buffer begins with this size, and grows only while the server reads. 0: the kernel's defaults.
-  int socket_buffer_bytes = 0;
+  // Only on client ports; 0 leaves the kernel's default. The kernel takes no more output while it
+  // holds this much unsent for one socket.
+  int socket_unsent_bytes = 0;
+  // Likewise. The receive buffer begins with this size, and grows only while the server reads.
+  int receive_buffer_bytes = 0;
   // A client that reads no output may send this much input. Then the server stops reading.
   std::size_t ahead_bytes_max = 256 * 1024;
   // The shortest time between the pings of a client that has streams. The third offence ends the

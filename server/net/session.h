@@ -3,7 +3,6 @@
 
 #include <chrono>
 #include <cstdint>
-#include <functional>
 
 #include "server/net/transport.h"
 
@@ -22,8 +21,8 @@ class SessionOwner {
   virtual void has_response(Session& /*session*/) {}
   // The session is over; it is destroyed soon, not inside this call.
   virtual void finished(Session& session) = 0;
-  // Returns a function that closes the connection soon. Any thread may call that function.
-  [[nodiscard]] virtual std::function<void()> closer() { return {}; }
+  // Returns a function that soon calls Session::shed(). Any thread may call that function.
+  [[nodiscard]] virtual Shedder shedder() { return {}; }
 };
 
 class Session : public TransportUser {
@@ -35,6 +34,8 @@ class Session : public TransportUser {
   // The server stops: the connection ends when its requests have. A request that the client sent
   // before it could know of the stop is still served if it arrives within `grace`.
   virtual void drain(std::chrono::milliseconds grace) = 0;
+  // Frees memory as the account asks. Transfers that have moved meanwhile stay.
+  virtual void shed(Shed /*what*/) {}
   // While the server starts, the session sends nothing before its first request or send_preface().
   // A gRPC client waits for the HTTP/2 preface, so it uses other members meanwhile. A probe does
   // not wait for the preface.

@@ -49,9 +49,11 @@ net::Limits connection_limits(const config::Config& config) {
   // to the server. So large a buffer also hides the progress of a slow client for seconds.
   const std::uint64_t memory = std::min(limits.client_memory_bytes, config.budgets.responses);
   if (memory < config::ClientLimits{}.client_memory_bytes) {
-    out.socket_buffer_bytes =
+    out.socket_unsent_bytes =
         static_cast<int>(std::clamp<std::uint64_t>(memory / 2048, 16 << 10, 128 << 10));
   }
+  // By default, 500 waiting uploads would put 64 MiB into the kernel.
+  if (config.resources.memory_bytes < (256 << 20)) out.receive_buffer_bytes = 16 << 10;
   out.connections_max = config::file_descriptors_max() - kDescriptorsKept;
   out.handshake_timeout = limit_of(limits.handshake_timeout);
   out.header_timeout = limit_of(limits.header_timeout);

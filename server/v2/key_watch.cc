@@ -1,6 +1,5 @@
 #include "server/v2/key_watch.h"
 
-#include <chrono>
 #include <utility>
 
 #include "server/v2/respond.h"
@@ -62,14 +61,11 @@ bool KeyWatch::send(const v2store::Event& event) {
 
 // While memory is short, the next events of a client that is behind stay in the history.
 bool KeyWatch::must_rest() const {
-  const http::ResponseBudget& budget = context_.response_budget;
-  return budget.free_bytes() < budget.bytes_max() / 2 && exchange_->unsent_bytes() > 0 &&
-         exchange_->holder().bytes(net::Use::output) > net::kSmallBytes;
+  return context_.response_budget.must_rest(exchange_->holder(), exchange_->unsent_bytes());
 }
 
 void KeyWatch::rest() {
-  constexpr std::chrono::milliseconds kRestTime{30};
-  exchange_->timers().arm(timeout_, kRestTime, [this] {
+  exchange_->timers().arm(timeout_, http::ResponseBudget::kRestTime, [this] {
     const KeyWatchPtr self{this};
     must_rest() ? rest() : watch_->resume();
   });

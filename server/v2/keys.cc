@@ -198,7 +198,7 @@ class KeyCall final : public BodyCall {
   void later(Callback<void()> slice) {
     context().replica.later([self = Ptr{this}, slice = std::move(slice)]() mutable {
       if (!self->exchange().is_open()) return;
-      self->exchange().holder().waits();
+      self->exchange().holder().works();
       slice();
     });
   }

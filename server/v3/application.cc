@@ -96,7 +96,8 @@ http::WriteGate::Limits Application::gate_limits() const {
   constexpr std::size_t kAdmittedBytesMax = std::size_t{32} << 20;
   const std::size_t budget = context_.services.budget.bytes_max();
   return {.admitted_bytes = std::min({budget / 8, backlog / 2, kAdmittedBytesMax}),
-          .unknown_bytes = context_.message_bytes_max};
+          .unknown_bytes = context_.message_bytes_max,
+          .timeout = context_.services.budget.timeout()};
 }
 
 bool Application::must_wait(const net::RequestHead& head) const {
@@ -112,7 +113,6 @@ bool Application::must_wait(const net::RequestHead& head) const {
 }
 
 net::ResponderPtr Application::open_now(const net::RequestHead& head, net::ExchangePtr exchange) {
-  exchange->holder().note_request();
   note_credentials(context_.services, head, exchange->holder());
   if (!is_write(head)) return route(head, std::move(exchange));
   using Framing = http::WriteGate::Framing;

@@ -42,7 +42,8 @@ class Application final : public net::Application {
   http::Policy policy_;
   HandlerSources handlers_;
   net::Websockets websockets_;
-  http::WriteGate write_gate_{gate_limits(), context_.services.budget.timers()};
+  http::WriteGate write_gate_{gate_limits(), *context_.services.budget.account(),
+                              context_.services.budget.timers()};
   EarlyRequests early_{[this](const net::RequestHead& head, net::ExchangePtr exchange) {
     return open_now(head, std::move(exchange));
   }};

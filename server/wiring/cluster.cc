@@ -170,7 +170,7 @@ void Cluster::close() {
 }
 
 void Cluster::dump_to_log() {
-  log_state(replica_, *storage_.data().wal, runtime_.log);
+  log_state(replica_, *storage_.data().wal, clients_.get(), runtime_.log);
 }
 
 }  // namespace quorate

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "common/dump_on_failure.h"
+#include "server/net/account.h"
 #include "server/replica/replica.h"
 #include "server/runtime/peers.h"
 #include "server/runtime/replica_ports.h"
@@ -68,6 +69,7 @@ class Cluster {
   [[nodiscard]] bool is_corrupt() const { return loop_tasks_.is_corrupt(); }
   [[nodiscard]] bool is_removed() const { return is_removed_; }
   void dump_to_log();
+  void add_to_dump(const std::shared_ptr<net::Account>& clients) { clients_ = clients; }
 
  private:
   void restore_state();
@@ -85,6 +87,7 @@ class Cluster {
   std::unique_ptr<Backups> backups_;  // until close()
   IndexSaver index_saver_;
   replica::Replica replica_;
+  std::shared_ptr<const net::Account> clients_;  // shared with the frontend, which is built later
   DumpOnFailure dump_on_failure_;
   LeaderStepDown step_down_;
   ClusterVersionMonitor version_monitor_;

@@ -55,7 +55,7 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
       passwords_{std::make_unique<auth::PasswordChecker>(
           password_options(runtime.config), runtime.secrets, password_worker_, runtime.loop)},
       response_budget_{runtime.config.limits.client_memory_bytes, listeners.limits.response_timeout,
-                       runtime.timers},
+                       runtime.timers, runtime.config.resources.memory_bytes},
       inspector_{runtime, listeners, cluster, auditing},
       services_{make_services(storage)},
       v2_context_{.replica = replica_,
@@ -78,15 +78,17 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
                      application_},
       peer_routes_{bootstrap::Side::peers, [&cluster] { return cluster.watch().report(); },
                    raft_handlers_} {
+  cluster.add_to_dump(response_budget_.account());
   if (has_shrunk_response_budget(runtime.config)) {
-    // The last eighth is for the program, the kernel and the allocator.
+    // Beyond this, the account would close the connection. An error tells the client more.
     response_budget_.allow_overdraft([memory = runtime.config.resources.memory_bytes] {
-      return heap_use().used_bytes <= memory - memory / 8;
+      const std::size_t margin = std::max(net::margin_of(memory), net::kMarginBytesMin);
+      return resident_anonymous_bytes() + margin <= memory;
     });
   }
   runtime.loop.at_turn_end([this] {
-    fit_account_to_heap();
-    response_budget_.end_turn(account_ceiling_);
+    measure_memory();
+    response_budget_.account()->end_turn(runtime_.timers.now());
     log_closed_connections();
   });
   if (auditing.log() != nullptr) services_.auditor = &auditor_.emplace(*auditing.log(), services_);
@@ -96,29 +98,21 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
   });
 }
 
-// Clients get the memory that the rest of the member leaves, and at least their budget.
-void Frontend::fit_account_to_heap() {
+// Once a tick, and only while clients hold enough to matter.
+void Frontend::measure_memory() {
   if (heap_rest_.is_armed()) return;
   net::Account& account = *response_budget_.account();
   const std::size_t memory = runtime_.config.resources.memory_bytes;
-  const std::size_t held = account.total();
-  account_ceiling_ = std::max(memory / 2, 2 * account.limit());
   // A buffer that grows leaves its old copy, and the way from rows to JSON leaves several.
-  const std::size_t garbage = held + 4 * response_budget_.shared_bytes();
-  if (garbage <= memory / 16) return set_memory_short(false);
+  const std::size_t garbage = account.total() + 4 * account.bytes(net::Use::building);
+  if (garbage <= net::margin_of(memory) / 2) return set_memory_short(false);
   runtime_.timers.arm(heap_rest_, net::TimerWheel::kTick, [] {});
-  const std::size_t resident = resident_anonymous_bytes() + account.bytes(net::Use::socket) +
-                               listeners_.clients.connections() * kKernelBytesPerSocket;
-  set_memory_short(resident + garbage > memory / 4 * 3);
-  const std::size_t output = account.bytes(net::Use::output);
-  const bool is_overdrawn = output > account.limit() &&
-                            output > account.slow_bytes(net::Use::output) + account.limit() / 4 * 5;
-  if (is_overdrawn || !has_shrunk_response_budget(runtime_.config)) return;
-  // The rest is for the program's code, the page cache, and what arrives until the next turn.
-  const std::size_t usable = memory / 4 * 3;
-  const std::size_t others = std::max(resident, held) - held;
-  account_ceiling_ =
-      std::clamp(usable - std::min(others, usable), account.limit(), account_ceiling_);
+  const auto resident = [&] {
+    return resident_anonymous_bytes() + account.bytes(net::Use::socket) +
+           listeners_.clients.connections() * kKernelBytesPerSocket;
+  };
+  set_memory_short(resident() + garbage > memory - net::large_part(memory));
+  account.measured(resident());  // again, so that nobody is closed for free heap
 }
 
 // At most one line a second.
@@ -132,6 +126,8 @@ void Frontend::log_closed_connections() {
                      {"last-remote-addr", closed.last_address},
                      {"last-reason", closed.last_reason},
                      {"client-memory-bytes", account.limit()}});
+  shed_lately_.add(static_cast<double>(closed.connections - logged_closed_.connections));
+  runtime_.timers.arm(shed_expiry_, std::chrono::minutes{10}, [this] { shed_lately_.set(0); });
   logged_closed_ = closed;
   runtime_.timers.arm(log_silence_, std::chrono::seconds{1}, [] {});
 }

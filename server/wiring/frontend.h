@@ -62,7 +62,7 @@ class Frontend {
 
  private:
   void log_closed_connections();
-  void fit_account_to_heap();
+  void measure_memory();
   void check_peers(std::function<void(const std::string&)> done);
   [[nodiscard]] v3::Services make_services(Storage& storage);
   [[nodiscard]] v3::HandlerSources handler_sources(backend::Backend& backend, Cluster& cluster);
@@ -77,9 +77,12 @@ class Frontend {
   std::unique_ptr<auth::PasswordChecker> passwords_;  // until close()
   http::ResponseBudget response_budget_;
   net::Account::Closed logged_closed_;
+  metrics::Gauge shed_lately_{
+      runtime_.metrics.registry, "quorate_client_connections_shed_lately",
+      "Client connections shed to free memory; 0 again after ten minutes without any."};
+  net::Timer shed_expiry_;
   net::Timer log_silence_;  // armed after a line about closed connections
-  net::Timer heap_rest_;    // armed after a release of the free heap
-  std::size_t account_ceiling_ = 0;
+  net::Timer heap_rest_;    // armed after a measurement
   metrics::Gauge root_password_unused_{
       runtime_.metrics.registry, "quorate_root_password_unused",
       "1 if the image has ETCD_ROOT_PASSWORD while authentication is disabled, 0 otherwise."};

@@ -11,7 +11,7 @@ namespace quorate::test {
 struct HoldingClient {
   explicit HoldingClient(
       const std::shared_ptr<net::Account>& account = std::make_shared<net::Account>())
-      : holder{new net::Holder{account, "client", [this] { close(); }}} {}
+      : holder{new net::Holder{account, "client", [this](net::Shed) { close(); }}} {}
   HoldingClient(const HoldingClient&) = delete;
   HoldingClient& operator=(const HoldingClient&) = delete;
   ~HoldingClient() { holder->closed(); }

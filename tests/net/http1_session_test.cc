@@ -152,9 +152,10 @@ TEST_CASE("while the input is full, reads are short unless an upload is under wa
   Exchange& exchange = *f.echo.requests.at(0)->exchange;
   Charge others{Use::input};
   others.set(exchange.holder(), f.echo.memory->limit());
+  Charge reserved{Use::uploading};
+  reserved.set(exchange.holder(), kOwnBytes);
   CHECK_FALSE(f.session->wants_short_read());
-  Charge waiting{Use::excused};
-  waiting.set(exchange.holder(), f.echo.memory->limit());
+  reserved.clear();
   CHECK(f.session->wants_short_read());
   others.clear();
   CHECK_FALSE(f.session->wants_short_read());

@@ -9,6 +9,7 @@
     scene.py          the canaries beside the crowd; the benchmark uses it too
     trial.py          one seed: a cluster, the scene, and the checks of the members
     in_vm.py          the same program with real cgroups, in a virtual machine
+    simulation/       the memory policy alone, on a fake clock, in C++
 """
 
 import sys

@@ -15,6 +15,7 @@ from support.server import Server
 from support.waiting import Wrong, expect
 
 DEADLINE_SECONDS = 20  # of a request that takes milliseconds
+WAIT_DEADLINE_SECONDS = 120  # of a list that may wait behind slow clients
 LEASE_SECONDS = 15
 ROUND_PAUSE_SECONDS = 0.02
 RENEWAL_PAUSE_SECONDS = 0.2
@@ -27,17 +28,17 @@ FULL_LIST_ROUNDS = 10  # every tenth round lists them all, as the crowd does
 class Caller:
     """Calls one member over gRPC and HTTP/1.1, and notes how long each call takes."""
 
-    def __init__(self, member: Server, token: str) -> None:
+    def __init__(self, member: Server, token: str, large_may_wait: bool = False) -> None:
         self.member = member
+        self.list_seconds = WAIT_DEADLINE_SECONDS if large_may_wait else DEADLINE_SECONDS
         self.seconds: list[float] = []
         self._token = token
         self._metadata = [("token", token)] if token else []
         self._client = Client(member)
 
-    def call(self, method: str, **request: object) -> Any:
+    def call(self, method: str, seconds: int = DEADLINE_SECONDS, **request: object) -> Any:
         with self._timed(method):
-            return self._client.call(method, request, timeout=DEADLINE_SECONDS,
-                                     metadata=self._metadata)
+            return self._client.call(method, request, timeout=seconds, metadata=self._metadata)
 
     def watch(self, **request: object) -> Any:
         return self._client.stream("Watch/Watch", {"create_request": request}, timeout=None,
@@ -137,7 +138,7 @@ class Canary:
         self.written.append(put["header"]["revision"])
         expect("the value", call("KV/Range", key=key)["kvs"][0]["value"], value.encode())
         count = CANARY_LISTS if self.rounds % FULL_LIST_ROUNDS else LISTED_KEYS
-        listed = call("KV/Range", key=wire.LISTED.encode(), limit=count,
+        listed = call("KV/Range", self.caller.list_seconds, key=wire.LISTED.encode(), limit=count,
                       range_end=wire.end_of(wire.LISTED).encode())
         expect("the listed values", [len(each["value"]) for each in listed["kvs"]],
                [len(LISTED_VALUE)] * count)

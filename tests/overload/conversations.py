@@ -90,7 +90,7 @@ class Grpc(Conversation):
 
     def __init__(self, group: Group, request: Request, clients: int) -> None:
         super().__init__(group, request, clients)
-        self._is_unary = group.action in (Action.PUT, Action.LIST) and not request.is_cut
+        self._is_unary = group.action not in (Action.WATCH, Action.RENEW) and not request.is_cut
         self._unopened = collections.deque(range(1, 2 * (1 if self._is_renewing else clients), 2))
         self._sent: dict[int, int] = {}  # bytes of the body, by open stream
         self._granted: collections.Counter[int] = collections.Counter()  # by stream
@@ -171,7 +171,8 @@ class Grpc(Conversation):
 
     def _on_trailers(self, stream: int, block: bytes) -> None:
         self._sent.pop(stream, None)
-        if self._is_unary and stream in self._responding:
+        fields = dict(hpack.Decoder().decode(block))
+        if self._is_unary and stream in self._responding and fields.get("grpc-status") == "0":
             self.served += 1
         elif not self.error:
-            self.error = dict(hpack.Decoder().decode(block)).get("grpc-message", "the stream ends")
+            self.error = fields.get("grpc-message", "the stream ends")

@@ -2,10 +2,12 @@
 
 import contextlib
 import ctypes
+import functools
 import math
 import multiprocessing
 import select
 import socket
+import ssl
 import struct
 import time
 from collections.abc import Iterator
@@ -23,8 +25,8 @@ TICK_SECONDS = 0.1
 SLOW_READ_BYTES, SLOW_WRITE_BYTES = 8192, 1024  # in each tick
 PAUSE_BYTES = 2048  # a paused client has read this much
 VANISH_TICKS, VANISH_TICKS_MAX = 10, 50  # after the group's start
-# A busy machine can make a healthy client this late. The server may then take it for a stalled one.
-STARVED_SECONDS = 0.5
+_WOULD_BLOCK = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
+_SYN_SENT = b"\2"
 _SO_ATTACH_FILTER = 26
 _DROP_ALL = ctypes.create_string_buffer(struct.pack("HBBI", 0x06, 0, 0, 0))  # BPF: return 0
 
@@ -37,14 +39,20 @@ class Outcome:
     accepted: int
     served: int
     disconnected: int
-    starved: int  # disconnected from a burst, after the test itself was late
     error: str
 
     def __str__(self) -> str:
         return (f"{self.group}: {self.accepted} accepted, {self.served} served, "
                 f"{self.disconnected} disconnected"
-                + (f", {self.starved} of them short of CPU time" if self.starved else "")
                 + (f" ({self.error})" if self.error else ""))
+
+
+@functools.cache
+def _tls_context(api: Api) -> ssl.SSLContext:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE  # for --auto-tls
+    context.set_alpn_protocols(["h2" if api is Api.GRPC else "http/1.1"])
+    return context
 
 
 class Link:
@@ -53,7 +61,7 @@ class Link:
     def __init__(self, group: Group, conversation: Conversation, address: Address,
                  poller: select.epoll) -> None:
         self.conversation = conversation
-        self.is_lost = self.was_late = False
+        self.is_lost = False
         self._group, self._poller = group, poller
         self._unsent = memoryview(b"")
         self._may_read = self._may_write = math.inf
@@ -66,6 +74,10 @@ class Link:
             elif not group.withholds_window:
                 self._may_read = PAUSE_BYTES
                 self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, SLOW_READ_BYTES)
+        if group.bytes_per_second or group.pause_seconds:
+            self._may_read = self._may_write = PAUSE_BYTES
+        self._pause_end = math.inf
+        self._needs_tls = group.has_tls
         self.socket.connect_ex(address)
         # Edge-triggered, so a link that may not go on costs nothing.
         poller.register(self.socket, select.EPOLLIN | select.EPOLLOUT | select.EPOLLET)
@@ -76,6 +88,12 @@ class Link:
 
     def advance(self) -> None:
         try:
+            if self._needs_tls:
+                if self.socket.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 1) == _SYN_SENT:
+                    return
+                self._needs_tls = False
+                self.socket = _tls_context(self._group.api).wrap_socket(
+                    self.socket, do_handshake_on_connect=False)
             self._read()
             self._write()
         except OSError as error:
@@ -91,6 +109,17 @@ class Link:
                 self._may_read = SLOW_READ_BYTES
             self.advance()
 
+    def pace(self) -> None:
+        """One tick of a healthy client with a narrow link or a pause."""
+        if self._group.bytes_per_second:
+            self._may_read = self._may_write = int(self._group.bytes_per_second * TICK_SECONDS)
+        elif self._may_read <= 0:
+            self._pause_end = min(self._pause_end, time.monotonic() + self._group.pause_seconds)
+            if time.monotonic() >= self._pause_end:
+                self._may_read = self._may_write = math.inf
+        if not self.is_lost:
+            self.advance()
+
     def vanish(self) -> None:
         if self.is_lost:
             return
@@ -103,7 +132,7 @@ class Link:
                                    struct.pack("HP", 1, ctypes.addressof(_DROP_ALL)))
 
     def _read(self) -> None:
-        with contextlib.suppress(BlockingIOError):
+        with contextlib.suppress(*_WOULD_BLOCK):
             while self._may_read > 0:
                 if not (data := self.socket.recv(int(min(self._may_read, 1 << 17)))):
                     raise ConnectionError("the server closes the connection")
@@ -111,7 +140,7 @@ class Link:
                 self.conversation.receive(data)
 
     def _write(self) -> None:
-        with contextlib.suppress(BlockingIOError):
+        with contextlib.suppress(*_WOULD_BLOCK):
             while self._may_write > 0:
                 self._unsent = self._unsent or memoryview(self.conversation.output())
                 if not self._unsent:
@@ -140,6 +169,9 @@ class _Clients:
         elif group.behaviour is Behaviour.SLOW:
             for link in self.links:
                 link.trickle()
+        elif group.bytes_per_second or group.pause_seconds:
+            for link in self.links:
+                link.pace()
         elif self._will_vanish and self._is_time_to_vanish():
             self._will_vanish = False
             for link in self.links:
@@ -166,12 +198,9 @@ class _Clients:
     def outcome(self) -> Outcome:
         talks = [link.conversation for link in self.links]
         lost = [link for link in self.links if link.is_lost]
-        starved = [link.conversation for link in lost
-                   if link.was_late and self.group.behaviour is Behaviour.BURSTING]
         return Outcome(self.group, sum(talk.accepted for talk in talks),
                        sum(talk.served for talk in talks),
                        sum(link.conversation.clients - link.conversation.served for link in lost),
-                       sum(talk.clients - talk.served for talk in starved),
                        next((talk.error for talk in talks if talk.error), ""))
 
 
@@ -180,7 +209,7 @@ def _run(pipe: Connection, groups: tuple[Group, ...], leader: Address, follower:
     """Sends None once all groups have settled. Sends the outcomes and exits when asked."""
     crowd = [_Clients(group, leader if group.is_at_leader else follower, token) for group in groups]
     poller, links = select.epoll(), dict[int, Link]()
-    begun = polled = time.monotonic()
+    begun = time.monotonic()
     has_settled = False
     while not pipe.poll():
         for clients in crowd:
@@ -189,11 +218,8 @@ def _run(pipe: Connection, groups: tuple[Group, ...], leader: Address, follower:
             pipe.send(None)
         next_tick = time.monotonic() + TICK_SECONDS
         while (left := next_tick - time.monotonic()) > 0:
-            # A socket that is ready now has become so since the previous poll.
-            earliest, polled = polled, time.monotonic()
             for descriptor, _ in poller.poll(left, len(links) + 1):
                 links[descriptor].advance()
-                links[descriptor].was_late |= time.monotonic() - earliest > STARVED_SECONDS
     pipe.recv()
     pipe.send([clients.outcome() for clients in crowd])
 

@@ -14,3 +14,14 @@ test(
   suite : 'on-demand',
   timeout : 1800,
 )
+test(
+  'sim_overload',
+  executable(
+    'overload_sim_test',
+    'simulation/client.cc',
+    'simulation/member.cc',
+    'simulation/promises_test.cc',
+    dependencies : [test_dep, http_server_dep, net_dep],
+  ),
+  timeout : 900,
+)

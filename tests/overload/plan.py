@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 
 MIB = 1 << 20
 CLIENTS_MAX = 20_000
+TLS_CONNECTIONS_MAX = 200  # of a group; more handshakes would stall the crowd's own process
 UPLOAD_BYTES = 1_000_000  # the value of a put that is not part of a burst
 
 
@@ -32,6 +33,7 @@ class Action(enum.StrEnum):
     LIST = "list"
     PUT = "put"  # over WebSocket, which has only streams: one large message
     RENEW = "keep-alive"
+    SNAPSHOT = "snapshot"
 
 
 @dataclass(frozen=True)
@@ -48,12 +50,19 @@ class Group:
     put_bytes: int = 0  # what each client sends of its put
     # Paused gRPC clients read their socket but grant no window, as when only the application hangs.
     withholds_window: bool = False
+    has_tls: bool = False
+    # Healthy clients may have a narrow link, or pause once their response has begun.
+    bytes_per_second: int = 0  # of each connection
+    pause_seconds: float = 0
 
     def __str__(self) -> str:
         return (f"{self.clients} {self.behaviour} {self.api} {self.action}"
                 + (f" of {self.put_bytes} bytes" if self.put_bytes else "")
                 + (f", {self.per_connection} a connection" if self.per_connection > 1 else "")
                 + (", without window" if self.withholds_window else "")
+                + (", with TLS" if self.has_tls else "")
+                + (f", {self.bytes_per_second} bytes a second" if self.bytes_per_second else "")
+                + (f", pausing for {self.pause_seconds} s" if self.pause_seconds else "")
                 + f", at the {'leader' if self.is_at_leader else 'follower'}")
 
 
@@ -117,6 +126,17 @@ def _draw_group(rng: random.Random) -> Group:
     return replace(group, clients=max(1, int(group.clients * rng.choice((0.1, 0.6, 1, 1)))))
 
 
+def _draw_ordinary(rng: random.Random) -> list[Group]:
+    """Clients that are not quick, but must never be disconnected."""
+    return [replace(group, is_at_leader=rng.random() < 0.5, start_seconds=rng.uniform(0, 1.5))
+            for group in (
+        Group(Behaviour.BURSTING, Action.SNAPSHOT, Api.GRPC, 1, pause_seconds=4),
+        Group(Behaviour.BURSTING, Action.LIST, Api.JSON, 2, bytes_per_second=500_000),
+        Group(Behaviour.BURSTING, Action.PUT, Api.GRPC, 10, per_connection=10,
+              put_bytes=UPLOAD_BYTES, bytes_per_second=2_000_000),
+        Group(Behaviour.IDLE, Action.WATCH, Api.GRPC, 50))]
+
+
 def draw(seed: int, clients_max: int = CLIENTS_MAX) -> Plan:
     """A lower `clients_max` shrinks the largest groups, and changes nothing else."""
     rng = random.Random(seed)
@@ -130,3 +150,12 @@ def draw(seed: int, clients_max: int = CLIENTS_MAX) -> Plan:
     return Plan(tuple(group for group in groups if group.clients),
                 memory_bytes=(128 * MIB, 512 * MIB, None)[seed % 3],
                 has_auth=has_anonymous, client_threads=rng.choice((0, 2)))
+
+
+def with_ordinary_clients(plan: Plan, seed: int) -> Plan:
+    """Also moves some groups to TLS."""
+    rng = random.Random(f"ordinary {seed}")
+    return replace(plan, groups=tuple(
+        replace(group, has_tls=rng.random() < 0.4
+                and group.clients <= TLS_CONNECTIONS_MAX * group.per_connection)
+        for group in (*plan.groups, *_draw_ordinary(rng))))

@@ -19,7 +19,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 
 from overload.members import LimitedMember, isolate  # noqa: E402
-from overload.plan import CLIENTS_MAX, MIB, Plan, draw  # noqa: E402
+from overload.plan import CLIENTS_MAX, MIB, Plan, draw, with_ordinary_clients  # noqa: E402
 from overload.scene import Report, p99_ms  # noqa: E402
 from overload.trial import Trial  # noqa: E402
 from grpc_calls import learn_messages  # noqa: E402  (importing `overload` makes this visible)
@@ -79,7 +79,7 @@ def run_seeds(options: argparse.Namespace, make_members: MakeMembers) -> int:
     with tempfile.TemporaryDirectory(prefix="quorate-overload-") as messages:
         learn_messages(messages)
     for seed in range(options.seed, options.seed + options.seeds):
-        plan, begun = draw(seed, options.clients), time.monotonic()
+        plan, begun = with_ordinary_clients(draw(seed, options.clients), seed), time.monotonic()
         print(f"seed {seed}: {plan}", flush=True)
         report = run_plan(plan, make_members, options.ctl)
         seconds += report.seconds

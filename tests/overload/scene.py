@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from overload.canary import DEADLINE_SECONDS, Caller, Canary, fill
 from overload.crowd import Outcome, gathered
-from overload.plan import Behaviour, Plan
+from overload.plan import MIB, Behaviour, Plan
 from support.server import Server
 from support.waiting import WAIT_SECONDS, Wrong, expect, wait_for
 
@@ -49,7 +49,8 @@ class Scene:
             with contextlib.closing(Caller(self._members["leader"], self._token)) as caller:
                 fill(caller, self._plan.apis)
             for name, member in self._members.items():
-                self._canaries.append(Canary(name, Caller(member, self._token), self._plan.apis))
+                own = Caller(member, self._token, self._plan.memory_bytes == 128 * MIB)
+                self._canaries.append(Canary(name, own, self._plan.apis))
                 stack.callback(self._canaries[-1].close)
             self._face_crowd(sample, at_climax)
         self.report.failures[:0] = self.canary_failures()
@@ -85,8 +86,12 @@ class Scene:
             self.report.outcomes = crowd.leave() + bursts.leave()
         self.report.failures += [
             f"a healthy burst is not served: {each}" for each in self.report.outcomes
-            if each.group in healthy and each.served + each.starved < each.group.clients
+            if each.group in healthy and each.served < each.group.clients
             and (each.error or not self.canary_failures())]
+        self.report.failures += [
+            f"idle watchers are disconnected: {each}" for each in self.report.outcomes
+            if each.group.behaviour is Behaviour.IDLE and each.group.per_connection == 1
+            and each.disconnected]
 
     def _check_events(self) -> None:
         written = sorted(revision for canary in self._canaries for revision in canary.written)

@@ -20,7 +20,7 @@ FLAGS = (
     *SLOW_ELECTIONS, "--enable-v2", "--bcrypt-cost=4",
     # No timeout removes a stalled client. So a request that waits for one fails at any deadline,
     # and the test need not judge latency.
-    "--client-body-timeout=1h", "--client-answer-timeout=1h",
+    "--client-body-timeout=1h", "--client-answer-timeout=1h", "--client-handshake-timeout=1h",
 )
 
 
@@ -44,6 +44,8 @@ class Trial:
         for member, monitor in zip(members, self._monitors):
             monitor.port = free_port()
             member.flags += [*FLAGS, f"--client-threads={plan.client_threads}",
+                             f"--listen-client-urls={member.url},"
+                             f"https://{member.host}:{member.port}", "--auto-tls",
                              f"--listen-metrics-urls=http://{monitor.host}:{monitor.port}"]
         leader, follower, third = members
         # This ends the first election soon. Later, the others reject the third member's pre-votes.

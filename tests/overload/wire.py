@@ -15,6 +15,7 @@ FORM = "application/x-www-form-urlencoded"
 
 _METHODS = {Action.WATCH: (b"Watch/Watch", "watch"), Action.LIST: (b"KV/Range", "kv/range"),
             Action.PUT: (b"KV/Put", "kv/put"),
+            Action.SNAPSHOT: (b"Maintenance/Snapshot", "maintenance/snapshot"),
             Action.RENEW: (b"Lease/LeaseKeepAlive", "lease/keepalive")}
 
 
@@ -53,6 +54,7 @@ def _grpc(action: Action, key: str, value: str, token: str) -> Request:
     keys = first + frames.bytes_field(2, end_of(key).encode())
     message = {Action.WATCH: frames.bytes_field(1, keys), Action.LIST: keys,
                Action.PUT: first + frames.bytes_field(2, value.encode()),
+               Action.SNAPSHOT: b"",
                Action.RENEW: frames.number_field(1, LEASE)}[action]
     head = frames.head(b"/etcdserverpb." + _METHODS[action][0],
                        more=frames.field(b"token", token.encode()) if token else b"")

@@ -154,13 +154,10 @@ void Connection::finished(Session& /*session*/) {
   port_.timers.arm(deadline_, port_.limits.goodbye_timeout, [this] { give_up(); });
 }
 
-std::function<void()> Connection::closer() {
-  return [&loop = port_.loop, alive = alive_] {
-    loop.post([alive] {
-      Connection* self = *alive;
-      if (self == nullptr) return;
-      self->transport_->reset();
-      self->session_->on_closed({});
+Shedder Connection::shedder() {
+  return [&loop = port_.loop, alive = alive_](Shed what) {
+    loop.post([alive, what] {
+      if (Connection* self = *alive) self->session_->shed(what);
     });
   };
 }

@@ -80,7 +80,7 @@ class Connection final : public TransportUser, public SessionOwner {
   void will_flush(Session& session) override { owner_.will_flush(session); }
   void has_response(Session& session) override { owner_.has_response(session); }
   void finished(Session& session) override;
-  [[nodiscard]] std::function<void()> closer() override;
+  [[nodiscard]] Shedder shedder() override;
 
  private:
   void await_first_byte();

@@ -28,13 +28,14 @@ constexpr std::size_t kAcceptsPerTurn = 64;
 // For the rest of a probe's request.
 constexpr std::chrono::seconds kProbeGrace{1};
 
-void set_options(const Endpoint& from, StreamSocket& socket, const Limits& limits) {
+void set_options(const Endpoint& from, StreamSocket& socket, int unsent_bytes) {
   if (from.protocol().family() == AF_UNIX) return;
   error_code ignored;
   socket.set_option(asio::ip::tcp::no_delay{true}, ignored);
   socket.set_option(asio::socket_base::keep_alive{true}, ignored);
-  if (const int bytes = limits.socket_buffer_bytes; bytes > 0) {
-    ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &bytes, sizeof bytes);
+  if (unsent_bytes > 0) {
+    ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &unsent_bytes,
+                 sizeof unsent_bytes);
   }
 }
 
@@ -91,7 +92,7 @@ struct Port::State {
 
   void accept_waiting(Listener& listener) {
     for (std::size_t i = 0; i < kAcceptsPerTurn; ++i) {
-      const bool has_capacity = admission.has_capacity_for(audience);
+      const bool has_capacity = admission.has_capacity_for(audience) && has_memory();
       ConnectionThread* thread = has_capacity ? next_thread() : nullptr;
       StreamSocket socket =
           thread == nullptr ? StreamSocket{context.loop.context()} : thread->make_socket();
@@ -116,8 +117,13 @@ struct Port::State {
     accept_on(listener);
   }
 
+  [[nodiscard]] bool has_memory() const {
+    return context.application == nullptr || context.application->account()->accepts_clients();
+  }
   void report_no_capacity(const Endpoint& from) {
-    admission.turned_away(name_of(from), "too many connections");
+    admission.turned_away(name_of(from), has_memory()
+                                             ? "too many connections"
+                                             : "too many connections for the memory limit");
   }
 
   // The connection ends after its first response.
@@ -132,7 +138,8 @@ struct Port::State {
   void take(StreamSocket socket, const Endpoint& from, const Accepts& accepts,
             ConnectionThread* thread) {
     admission.entered();
-    set_options(from, socket, context.limits);
+    set_options(from, socket,
+                audience == Audience::clients ? context.limits.socket_unsent_bytes : 0);
     Peer peer;
     peer.address = name_of(from);
     if (thread == nullptr) {
@@ -217,7 +224,8 @@ std::uint16_t Port::bind(const Address& address, Accepts accepts) {
       state_->listeners.emplace_back(state_->context.loop.context(), std::move(accepts));
   const std::uint16_t port = listen_on(address, listener.acceptor);
   if (address.is_unix) listener.unix_path = address.host;
-  if (const int bytes = state_->context.limits.socket_buffer_bytes; bytes > 0) {
+  if (const int bytes = state_->context.limits.receive_buffer_bytes;
+      bytes > 0 && state_->audience == Audience::clients) {
     shrink_receive_buffer(listener.acceptor, bytes);
   }
   error_code ignored;

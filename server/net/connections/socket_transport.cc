@@ -6,8 +6,6 @@
 #include <chrono>
 #include <linux/sock_diag.h>
 #include <linux/sockios.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <optional>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
@@ -25,16 +23,6 @@ using Stop = Wire::Stop;
 
 // A closing connection reads and discards at most this much input.
 constexpr std::size_t kDiscardedBytesMax = std::size_t{16} << 20;
-
-// False if the client has closed its receive window, which Linux reports since 5.4. The indexes are
-// those of tcp_info in <linux/tcp.h>. That header conflicts with glibc's, which lacks two of them.
-bool is_network_limited(int socket) {
-  enum Field : std::uint8_t { kSndMss = 4, kUnacked = 6, kNotsentBytes = 36, kSndWnd = 57 };
-  std::array<std::uint32_t, kSndWnd + 1> info{};
-  socklen_t size = sizeof info;
-  if (::getsockopt(socket, IPPROTO_TCP, TCP_INFO, info.data(), &size) < 0) return false;
-  return info[kUnacked] > 0 || (info[kNotsentBytes] > 0 && info[kSndWnd] >= info[kSndMss]);
-}
 
 // Counts the kernel's buffers of one socket. The kernel does not report changes, so this polls
 // after some traffic, and for as long as bytes stay or may arrive unread.
@@ -69,13 +57,8 @@ class BufferGauge {
         std::max(memory[SK_MEMINFO_WMEM_QUEUED], memory[SK_MEMINFO_WMEM_ALLOC]);
     const std::size_t bytes = output + memory[SK_MEMINFO_RMEM_ALLOC];
     charge_.set(*holder_, bytes);
-    // A client that is ahead of the server is not stalled.
-    if (!is_paused_ && memory[SK_MEMINFO_RMEM_ALLOC] > kUnseenBytesMax) holder_->note_progress();
     if ((bytes == 0 && !is_paused_) || next_look_.is_armed()) return;
-    timers_.arm(next_look_, kPeriod, [this] {
-      holder_->set_link_full(holder_->is_slow() && is_network_limited(socket_));
-      look();
-    });
+    timers_.arm(next_look_, kPeriod, [this] { look(); });
   }
 
   int socket_;

@@ -12,6 +12,7 @@
 #include "server/net/http1/http1_parser.h"
 #include "server/net/http1/http1_states.h"
 #include "server/net/outbox.h"
+#include "server/net/stall.h"
 
 namespace quorate::net {
 namespace {
@@ -55,11 +56,12 @@ class Http1Session final : public Session, public Http1Events {
         transport_{transport},
         peer_{peer},
         application_{application},
-        holder_{new Holder{application.account(), peer.address, owner.closer()}},
+        holder_{new Holder{application.account(), peer.address, owner.shedder()}},
         limits_{limits},
         timers_{timers},
         parser_{*this, limits.header_bytes_max} {
     transport_.charge_to(holder_);
+    connection_charge_.set(*holder_, kConnectionBytes + (peer_.is_tls ? kTlsBytes : 0));
     arm(limits_.header_timeout);
   }
   ~Http1Session() override { cancel(); }
@@ -113,6 +115,7 @@ class Http1Session final : public Session, public Http1Events {
     if (is_input_ended_ && may_last()) return on_closed({});
     pace_reading();
     count_standing();
+    look_soon();
     if (is_input_ended_ && exchange_ == nullptr && !is_held()) advance(ConnectionState::closing);
     if (is_input_ended_ && responder_ != nullptr && !timer_.is_armed()) report_abandoned_soon();
     if (connection_ == ConnectionState::closing && output_.is_empty()) end();
@@ -120,6 +123,13 @@ class Http1Session final : public Session, public Http1Events {
 
   void send_response() override {
     if (!is_over()) send_output();
+  }
+
+  void shed(Shed what) override {
+    const Stall& stall = what == Shed::stalled_uploads ? stalls_.input : stalls_.output;
+    if (is_over() || (what != Shed::connection && !stall.is_stalled())) return;
+    transport_.reset();
+    on_closed({});
   }
 
   // HTTP/1.1 can announce the end of a connection only in a response. A busy client sends another
@@ -159,7 +169,8 @@ class Http1Session final : public Session, public Http1Events {
     responder_ = application_.open(head, exchange_);
   }
   void on_body(std::string_view chunk) override {
-    holder_->moved(chunk.size());
+    holder_->works();
+    stalls_.input.moved();
     const ResponderPtr responder = responder_;
     if (responder != nullptr) return responder->on_body(chunk);
     discarded_ += chunk.size();
@@ -235,6 +246,7 @@ class Http1Session final : public Session, public Http1Events {
     if (is_input_ended_) mark_dirty(owner_);
   }
   void hold_body(bool is_held) {
+    look_soon();
     RequestState next = is_held ? RequestState::held : RequestState::begun;
     if (is_raw()) next = is_held ? RequestState::raw_held : RequestState::raw;
     if (std::exchange(request_, next) == next) return;
@@ -411,6 +423,15 @@ class Http1Session final : public Session, public Http1Events {
     });
   }
 
+  void look_soon() {
+    if (is_over() || !stalls_.needs_look()) return;
+    timers_.arm(stalls_.next_look, kMoment, [this] {
+      stalls_.look(!is_held(), is_blocked_);
+      stalls_.report(stalls_.output.is_stalled() ? output_.held_bytes() : 0);
+      look_soon();
+    });
+  }
+
   void send_output() {
     if (is_blocked_ && !stall_.is_armed()) watch_output();
     if (is_blocked_ || output_.is_empty()) return;
@@ -419,15 +440,15 @@ class Http1Session final : public Session, public Http1Events {
       const std::size_t taken = transport_.write(next);
       is_blocked_ = taken < next.size();
       output_.pop(taken);
-      holder_->moved(taken);
+      holder_->sent(taken);
+      if (taken > 0) stalls_.output.moved();
     }
     unsent_charge_.set(*holder_, output_.held_bytes());
     watch_output();
   }
   void count_standing() {
     const std::size_t head = parser_.target().size() + parser_.headers().bytes() + input_.size();
-    const std::size_t tls = peer_.is_tls ? kTlsBytes : 0;
-    if (!is_over()) standing_charge_.set(*holder_, kConnectionBytes + tls + head);
+    if (!is_over()) standing_charge_.set(*holder_, head);
   }
 
   void end() {
@@ -446,6 +467,8 @@ class Http1Session final : public Session, public Http1Events {
     holder_->closed();
     unsent_charge_.clear();
     standing_charge_.clear();
+    connection_charge_.clear();
+    stalls_.stop();
     if (exchange_ != nullptr) std::exchange(exchange_, nullptr)->detach();
     if (responder_ != nullptr) std::exchange(responder_, nullptr)->on_cancelled();
   }
@@ -455,6 +478,8 @@ class Http1Session final : public Session, public Http1Events {
   const Peer& peer_;
   Application& application_;
   HolderPtr holder_;
+  Stalls stalls_{*holder_};
+  Charge connection_charge_{Use::connection};
   Charge standing_charge_{Use::standing};
   Charge unsent_charge_{Use::output};
   const Limits& limits_;

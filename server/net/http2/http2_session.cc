@@ -27,8 +27,6 @@ constexpr std::array<std::uint8_t, 8> kDrainPing{'s', 't', 'o', 'p', 'p', 'i', '
 // The memory of an idle connection, and of a stream with its call.
 constexpr std::size_t kConnectionBytes = 24 * 1024;
 constexpr std::size_t kStreamBytes = 3 * 1024;
-// Enough for a keep-alive or a lock, and for the length of any other message.
-constexpr std::uint32_t kNarrowWindowBytes = 1024;
 
 class Http2Session final : public Session, public Http2Link {
  public:
@@ -38,10 +36,11 @@ class Http2Session final : public Session, public Http2Link {
         transport_{transport},
         peer_{peer},
         application_{application},
-        holder_{new Holder{application.account(), peer.address, owner.closer()}},
+        holder_{new Holder{application.account(), peer.address, owner.shedder()}},
         limits_{limits},
         timers_{timers} {
     transport_.charge_to(holder_);
+    connection_charge_.set(*holder_, kConnectionBytes + (peer_.is_tls ? kTlsBytes : 0));
     open();
     arm_keepalive(limits_.keepalive_interval);
   }
@@ -66,6 +65,7 @@ class Http2Session final : public Session, public Http2Link {
   }
   void on_writable() override {
     is_blocked_ = false;
+    stalls_.output.moved();
     output_waits();
   }
   void on_closed(const std::string& /*why*/) override {
@@ -94,8 +94,10 @@ class Http2Session final : public Session, public Http2Link {
       transport_.resume_reading();
     }
     if ((unsent_ > 0 || is_blocked_) && !stall_.is_armed()) arm_stall();
+    look_soon();
     tell_writers();
   }
+  void shed(Shed what) override;
 
   // Two steps (RFC 9113 §6.8). The first GOAWAY refuses no stream, and a PING follows it. With the
   // client's acknowledgement all its streams have arrived, and the second GOAWAY names the last.
@@ -213,7 +215,8 @@ class Http2Session final : public Session, public Http2Link {
     nghttp2_session_consume_connection(session_, bytes.size());
     Http2Stream* stream = stream_of(id);
     if (stream == nullptr) return 0;
-    holder_->moved(bytes.size());
+    holder_->works();
+    if (stream->is_uploading()) stalls_.input.moved();
     const ResponderPtr responder{stream->responder()};
     if (responder != nullptr) responder->on_body(bytes);
     stream->received(bytes.size());
@@ -227,6 +230,7 @@ class Http2Session final : public Session, public Http2Link {
     }
     if (frame.hd.type != NGHTTP2_HEADERS && frame.hd.type != NGHTTP2_DATA) return 0;
     ping_strikes_ = 0;
+    if (frame.hd.type == NGHTTP2_DATA) stalls_.output.moved();
     if ((frame.hd.flags & NGHTTP2_FLAG_END_STREAM) == 0) return 0;
     Http2Stream* stream = stream_of(frame.hd.stream_id);
     if (stream != nullptr && !stream->is_remote_ended()) {
@@ -279,6 +283,7 @@ class Http2Session final : public Session, public Http2Link {
     timers_.arm(stall_, limits_.response_timeout, [this] { reset_stalled(); });
   }
   void reset_stalled();
+  void look_soon();
   void watch_head();
   void head_due();
 
@@ -347,6 +352,8 @@ class Http2Session final : public Session, public Http2Link {
     holder_->closed();
     unsent_charge_.clear();
     standing_charge_.clear();
+    connection_charge_.clear();
+    stalls_.stop();
   }
 
   SessionOwner& owner_;
@@ -354,7 +361,9 @@ class Http2Session final : public Session, public Http2Link {
   const Peer& peer_;
   Application& application_;
   HolderPtr holder_;
-  std::size_t standing_bytes_ = kConnectionBytes + (peer_.is_tls ? kTlsBytes : 0);
+  std::size_t standing_bytes_ = 0;
+  Stalls stalls_{*holder_};
+  Charge connection_charge_{Use::connection};
   Charge standing_charge_{Use::standing};
   Charge unsent_charge_{Use::output};
   const Limits& limits_;
@@ -455,11 +464,12 @@ void Http2Session::open() {
 // window. So their connection gets narrow windows for a while (RFC 9113 §6.9.2).
 void Http2Session::pace_uploads() {
   const std::size_t input = holder_->bytes(Use::input);
-  const bool is_narrow =
-      is_narrow_ ? input > kOwnBytes / 4 : input > kOwnBytes && holder_->account().is_input_full();
+  const bool is_narrow = is_narrow_ ? input > large_part(kOwnBytes)
+                                    : input > kOwnBytes && holder_->account().is_input_full();
   if (std::exchange(is_narrow_, is_narrow) == is_narrow) return;
-  const nghttp2_settings_entry window{NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE,
-                                      is_narrow ? kNarrowWindowBytes : limits_.stream_window_bytes};
+  const nghttp2_settings_entry window{
+      NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE,
+      is_narrow ? std::uint32_t{kTinyBytes} : limits_.stream_window_bytes};
   nghttp2_submit_settings(session_, NGHTTP2_FLAG_NONE, &window, 1);
 }
 
@@ -523,6 +533,41 @@ void Http2Session::reset_stalled() {
     if (stream.is_stalled()) stream.reset(ResetCode::cancel);
   }
   output_waits();
+}
+
+void Http2Session::look_soon() {
+  if (!stalls_.needs_look()) return;
+  timers_.arm(stalls_.next_look, kMoment, [this] {
+    const bool is_reading = ahead_ <= limits_.ahead_bytes_max;
+    stalls_.look(is_reading && std::ranges::any_of(streams_, &Http2Stream::is_uploading),
+                 is_blocked_);
+    std::size_t bytes = stalls_.output.is_stalled() ? output_.held_bytes() : 0;
+    for (Http2Stream& stream : streams_) {
+      stream.look();
+      bytes += stream.stalled_bytes(stalls_.output);
+    }
+    stalls_.report(bytes);
+    look_soon();
+  });
+}
+
+// No frame reaches a client that does not read its socket. Only a reset frees the kernel's buffers.
+void Http2Session::shed(Shed what) {
+  if (session_ == nullptr) return;
+  if (what == Shed::connection || (is_blocked_ && stalls_.output.is_stalled())) {
+    go_away(NGHTTP2_ENHANCE_YOUR_CALM, "the member is short of memory");
+    if (!is_blocked_) fill_output();
+    send_output();
+    transport_.reset();
+    return on_closed({});
+  }
+  for (Http2Stream& stream : streams_) {
+    const bool is_stalled = what == Shed::stalled_uploads
+                                ? stalls_.input.is_stalled() && stream.is_uploading()
+                                : stream.stalled_bytes(stalls_.output) > 0;
+    if (is_stalled) stream.shed();
+  }
+  stalls_.report(0);
 }
 
 // A client sends a header block all at once, unless it is slow on purpose. Only blocks that take

@@ -123,30 +123,36 @@ void Http2Stream::take_over() {
 
 // The client of a held body may use the credit that it has, and gets no more. The other streams of
 // the connection go on. A released body is wanted, so it gets a wide window even if streams begin
-// with a narrow one. Credit cannot be taken back, so most of it waits until the client sends again.
+// with a narrow one.
 void Http2Stream::hold_body(bool is_held) {
   if (!is_open()) return;
   is_held_ = is_held;
+  is_wanted_ = !is_held;
   link_->output_waits();
-  if (is_held || is_remote_ended_) return;
-  widen_window(NGHTTP2_INITIAL_WINDOW_SIZE);
-  bytes_until_wide_ = kSmallBytes;
-  received(0);
-}
-
-void Http2Stream::widen_window(std::uint32_t bytes) {
-  const auto size = static_cast<std::int32_t>(bytes);
-  if (nghttp2_session_get_stream_effective_local_window_size(link_->raw(), id_) >= size) return;
-  nghttp2_session_set_local_window_size(link_->raw(), NGHTTP2_FLAG_NONE, id_, size);
+  if (!is_remote_ended_) received(0);
 }
 
 void Http2Stream::received(std::size_t bytes) {
   uncredited_bytes_ += bytes;
   if (is_held_ || !is_open()) return;
   nghttp2_session_consume_stream(link_->raw(), id_, std::exchange(uncredited_bytes_, 0));
-  if (bytes_until_wide_ == 0) return;
-  bytes_until_wide_ -= std::min(bytes, bytes_until_wide_);
-  if (bytes_until_wide_ == 0) widen_window(Limits{}.stream_window_bytes);
+  constexpr auto kWide = static_cast<std::int32_t>(Limits{}.stream_window_bytes);
+  if (is_wanted_ &&
+      nghttp2_session_get_stream_effective_local_window_size(link_->raw(), id_) < kWide) {
+    nghttp2_session_set_local_window_size(link_->raw(), NGHTTP2_FLAG_NONE, id_, kWide);
+  }
+}
+
+void Http2Stream::look() {
+  stall_.look(!unsent_.is_empty() &&
+              nghttp2_session_get_stream_remote_window_size(link_->raw(), id_) <= 0);
+}
+
+// etcd's client resumes a watch after this code, but not after CANCEL or ENHANCE_YOUR_CALM.
+void Http2Stream::shed() {
+  reset(ResetCode::internal_error);
+  const ResponderPtr responder = std::move(responder_);
+  if (responder != nullptr && !is_finished_) responder->on_cancelled();
 }
 
 ssize_t Http2Stream::read(std::uint8_t* out, std::size_t capacity, std::uint32_t& flags) {
@@ -159,8 +165,11 @@ ssize_t Http2Stream::read(std::uint8_t* out, std::size_t capacity, std::uint32_t
     filled += next.size();
     unsent_.pop(next.size());
   }
-  if (filled > 0) moves_ = true;
-  holder_->moved(filled);
+  if (filled > 0) {
+    moves_ = true;
+    stall_.moved();
+  }
+  holder_->sent(filled);
   link_->count_unsent(-static_cast<std::ptrdiff_t>(held - unsent_.held_bytes()));
   if (is_backlogged_ && unsent_.size() < kBacklogBytes) {
     is_backlogged_ = false;

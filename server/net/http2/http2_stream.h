@@ -10,6 +10,7 @@
 
 #include "server/net/http.h"
 #include "server/net/outbox.h"
+#include "server/net/stall.h"
 
 namespace quorate::net {
 
@@ -68,6 +69,18 @@ class Http2Stream final : public Exchange, public boost::intrusive::list_base_ho
   [[nodiscard]] bool is_stalled() {
     return !std::exchange(moves_, false) && is_finished_ && !unsent_.is_empty();
   }
+  // True if the application has asked for the rest of the body.
+  [[nodiscard]] bool is_uploading() const {
+    return is_wanted_ && !is_remote_ended_ && !is_begun_ && is_open();
+  }
+  // Call once in each kMoment.
+  void look();
+  // The output that waits in vain, for the stream's own window or for the whole connection.
+  [[nodiscard]] std::size_t stalled_bytes(const Stall& connection) const {
+    return stall_.is_stalled() || connection.is_stalled() ? unsent_.held_bytes() : 0;
+  }
+  // Resets the stream, and cancels its responder at once.
+  void shed();
   // nghttp2 has closed the stream: nothing can be sent any more. Cancels the responder if the
   // response was not complete.
   void closed();
@@ -75,8 +88,6 @@ class Http2Stream final : public Exchange, public boost::intrusive::list_base_ho
   ssize_t read(std::uint8_t* out, std::size_t capacity, std::uint32_t& flags);
 
  private:
-  void widen_window(std::uint32_t bytes);
-
   void add(std::string chunk);
   void drop_unsent();
   void responded();
@@ -89,7 +100,7 @@ class Http2Stream final : public Exchange, public boost::intrusive::list_base_ho
   HolderPtr holder_;
   std::size_t standing_bytes_;
   std::size_t uncredited_bytes_ = 0;  // received while the body is held
-  std::size_t bytes_until_wide_ = 0;  // see hold_body()
+  Stall stall_;
   ResponderPtr responder_;
   Outbox unsent_;  // of the body
   Headers trailers_;
@@ -98,6 +109,7 @@ class Http2Stream final : public Exchange, public boost::intrusive::list_base_ho
   bool is_finished_ = false;
   bool is_reset_ = false;
   bool is_held_ = false;
+  bool is_wanted_ = false;      // see hold_body()
   bool moves_ = false;          // bytes were written or taken since the last is_stalled()
   bool is_deferred_ = false;    // nghttp2 waits for resume_data
   bool is_backlogged_ = false;  // the writer waits for on_writable

@@ -18,7 +18,7 @@ void MessageBatch::add_text(std::string_view text) {
 void MessageBatch::add_chunk(std::string chunk, Holder& holder) {
   const std::size_t size = chunk.size();
   bytes_ += size;
-  chunks_.emplace_back(std::move(chunk), Use::relayed).second.set(holder, size);
+  chunks_.emplace_back(std::move(chunk), Use::output).second.set(holder, size);
 }
 
 const MessageBatch::Message* MessageBatch::next() {

@@ -29,7 +29,7 @@ enum class Topic : std::uint8_t {
   hold_body,  // number: 1 to hold, 0 to release
   take_over,
   begin,  // number: status; texts: fields
-  write,  // chunk: bytes
+  write,  // chunk: bytes; number: 1 to learn when all has left
   // The same direction; each of these is the last message about its request
   respond,  // number: status; texts: fields; chunk: body
   finish,   // texts: trailers

@@ -30,7 +30,8 @@ class RelayBack::Request final : public Exchange {
     if (!is_open() || chunk.empty()) return;
     unsent_ += chunk.size();
     if (unsent_ >= kBacklogBytes) is_backlogged_ = true;
-    say(Topic::write).add_chunk(std::move(chunk), *holder_);
+    const bool is_behind = holder_->bytes(Use::output) > kSmallBytes;
+    say(Topic::write, is_behind ? 1 : 0).add_chunk(std::move(chunk), *holder_);
   }
   void finish(const HeaderLines& trailers) override {
     if (!is_open()) return;

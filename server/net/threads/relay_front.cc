@@ -61,21 +61,22 @@ class RelayFront::Request final : public Responder {
     if (written_ >= kTakenBytesMin) tell_taken(written_);
   }
 
+  // The connection calls on_writable() only when a backlog has gone. But the application must see
+  // the progress of a long chunk, and which stream of a connection is the unread one. So poll.
+  void look_again() {
+    if (exchange_ == nullptr || written_ == 0 || next_look_.is_armed()) return;
+    exchange_->timers().arm(next_look_, kLookInterval, [this] {
+      tell_taken(written_ - std::min(written_, exchange_->unsent_bytes()));
+      look_again();
+    });
+  }
+
  private:
   static constexpr std::size_t kTakenBytesMin = Exchange::kBacklogBytes / 4;
-  static constexpr std::chrono::milliseconds kLookInterval{250};
+  static constexpr std::chrono::milliseconds kLookInterval{50};
 
   [[nodiscard]] bool has_backlog() const {
     return exchange_->unsent_bytes() >= Exchange::kBacklogBytes;
-  }
-  // The connection calls on_writable() only when the backlog has gone. A client may need minutes
-  // for a long chunk, and the application would think it stalled. So poll for progress.
-  void look_again() {
-    if (next_look_.is_armed()) return;
-    exchange_->timers().arm(next_look_, kLookInterval, [this] {
-      tell_taken(written_ - std::min(written_, exchange_->unsent_bytes()));
-      if (has_backlog()) look_again();
-    });
   }
   void tell_taken(std::size_t bytes) {
     if (exchange_ == nullptr || bytes == 0) return;
@@ -88,7 +89,7 @@ class RelayFront::Request final : public Responder {
   UnaskedBody unasked_;
   std::uint32_t number_ = 0;
   std::size_t written_ = 0;  // bytes written and not yet reported as taken
-  Timer next_look_;          // armed during a backlog
+  Timer next_look_;
 };
 
 RelayFront::RelayFront(std::shared_ptr<Account> account, Channel& to_application)
@@ -165,7 +166,9 @@ void RelayFront::take(Request& request, const MessageBatch::Message& message, Me
     case Topic::write: {
       const std::size_t bytes = chunk.size();
       exchange->write(std::move(chunk));
-      return request.written(bytes);
+      request.written(bytes);
+      if (message.number != 0) request.look_again();
+      return;
     }
     case Topic::respond:
       return exchange->respond(status, lines_, std::move(chunk));

@@ -26,7 +26,6 @@ class EarlyRequests::Request final : public HeldRequest, public Link {
     if (holder.account().is_input_full()) return false;
     bytes_ += bytes;
     input_.set(holder, bytes_);
-    excused_.set(holder, bytes_);
     return true;
   }
 
@@ -47,13 +46,11 @@ class EarlyRequests::Request final : public HeldRequest, public Link {
     unlink();
     timer_.disarm();
     input_.clear();
-    excused_.clear();
   }
 
   EarlyRequests& owner_;
   std::size_t bytes_ = 0;
   net::Charge input_{net::Use::input};
-  net::Charge excused_{net::Use::excused};
   net::Timer timer_;
 };
 

@@ -20,7 +20,7 @@ namespace {
 using etcdserverpb::RangeRequest;
 
 // More than a response that always has space.
-constexpr std::size_t kLongBytes = ResponseBudget::kSmallBytes + 1;
+constexpr std::size_t kLongBytes = net::kSmallResponseBytes + 1;
 
 bool has_one_row(const RangeRequest& request) {
   return request.range_end().empty() || request.count_only() || request.limit() == 1;
@@ -148,7 +148,7 @@ class UnaryRange final : public RangeResponder {
   }
   // For a client that is behind, a list is not even read unless a long one would fit.
   [[nodiscard]] bool has_capacity() override {
-    const bool is_behind = call_->holder().bytes(net::Use::output) > net::kOwnBytes;
+    const bool is_behind = !call_->holder().is_small_response(net::kSmallResponseBytes);
     return has_capacity_for(std::max(bytes_ + 1, is_behind && !has_one_row_ ? kLongBytes : 0));
   }
   bool on_rows(std::span<const mvcc::RowPtr> rows) override {

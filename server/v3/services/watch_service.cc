@@ -18,7 +18,6 @@ namespace quorate::v3 {
 namespace {
 
 constexpr std::size_t kWatchBytes = 192;  // a watcher and its entry in the index, without keys
-constexpr std::chrono::milliseconds kRestTime{30};
 
 std::string bytes_of(watch::Chunk& chunk) {
   if (auto* text = std::get_if<std::string>(&chunk)) return std::move(*text);
@@ -64,15 +63,11 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   [[nodiscard]] bool is_backlogged() const override {
     return place_ != nullptr || rest_.is_armed() || call_->is_backlogged();
   }
-  [[nodiscard]] bool lacks_memory() const override {
-    return services_.budget.free_bytes() < services_.budget.bytes_max() / 2;
-  }
+  [[nodiscard]] bool lacks_memory() const override { return services_.budget.lacks_memory(); }
   void send(watch::Frames frames) override {
-    if (must_rest()) rest(call_->holder().account().now());
     const std::size_t bytes = shared_bytes(frames);
     if (bytes == 0 || services_.budget.take(call_->holder(), bytes))
       return send_copy(std::move(frames));
-    call_->holder().note_request();  // so that the event may pass slow clients as a response does
     place_ = services_.budget.wait(
         call_->holder(), bytes,
         [this, frames = std::move(frames)](http::ResponseBudget::Share /*share*/) mutable {
@@ -111,22 +106,16 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   void ask(const watch::CancelRequest& request) { stream_->cancel(request.id); }
   void ask(const watch::ProgressRequest& /*request*/) { stream_->ask_progress(); }
 
-  // While memory is short, the watches of a client that is behind keep only their positions, until
-  // it has read its output. Progress is enough unless memory is nearly gone, because that output
-  // may belong to another stream.
   [[nodiscard]] bool must_rest() const {
-    return call_->holder().bytes(net::Use::output) > net::kSmallBytes && lacks_memory();
+    return services_.budget.must_rest(call_->holder(), call_->unsent_bytes());
   }
-  void rest(std::chrono::milliseconds since) {
-    call_->timers().arm(rest_, kRestTime, [this, since] {
-      const bool has_space = services_.budget.free_bytes() > services_.budget.bytes_max() / 4;
-      if (must_rest() && !(has_space && call_->holder().progress_time() > since))
-        return rest(since);
-      stream_->on_writable();
-    });
+  void rest() {
+    call_->timers().arm(rest_, http::ResponseBudget::kRestTime,
+                        [this] { must_rest() ? rest() : stream_->on_writable(); });
   }
 
   void send_copy(watch::Frames frames) {
+    if (must_rest()) rest();
     std::vector<std::string> chunks;
     chunks.reserve(frames.chunks.size());
     for (auto& chunk : frames.chunks) chunks.push_back(bytes_of(chunk));

@@ -347,7 +347,8 @@ class Signals(unittest.TestCase):
         with Server() as server:
             server.await_ready().process.send_signal(signal.SIGUSR1)
             parts = {part.split()[0] for part in server.line("state of this member")["parts"]}
-            self.assertLessEqual({"replica", "key_index", "leases", "watch", "wal"}, parts)
+            self.assertLessEqual(
+                {"replica", "key_index", "leases", "watch", "wal", "client_memory"}, parts)
 
     def test_sigterm_sigint_and_sighup_stop_the_server_cleanly(self):
         def heed_hangups():  # the tests themselves may run under nohup

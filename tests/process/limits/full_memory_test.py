@@ -68,8 +68,8 @@ def check_crowd(server):
 
 
 def check_slow_client(server):
-    """A stalled client holds more than half of the budget. Others pass it, up to twice the
-    budget."""
+    """A stalled client holds more than half of the budget. It is reset for the others, which
+    wait."""
     with begin_to_read(server) as stalled, contextlib.ExitStack() as others:
         read_all(server)
         for _ in range(4):

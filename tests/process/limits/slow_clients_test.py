@@ -111,6 +111,11 @@ class OnTheMainThread(MemberCase):
     def count(self, name):
         return len(self.server.ask("kv/range", prefix(name))["kvs"])
 
+    def findings(self):
+        status = subprocess.run([self.ctl, f"--endpoints={self.server.url}", "status", "-wjson",
+                                 "--command-timeout=20s"], capture_output=True, check=False)
+        return [each["kind"] for each in json.loads(status.stdout)["findings"]]
+
     def test_stalled_watchers_keep_their_positions_and_nobody_is_closed(self):
         create = frames.message(bytes_field(1, bytes_field(1, b"w/") + bytes_field(2, b"w0")))
         clients = [self.connect_http2(window=0) for _ in range(100)]
@@ -129,8 +134,26 @@ class OnTheMainThread(MemberCase):
         while events.count(b"v" * 4000) < 150:
             events += reader.until(lambda kind, *_: kind == frames.DATA)[3]
 
+    def test_an_unread_stream_holds_up_no_watch_on_its_connection(self):
+        self.fill("big", 13, MEGABYTE)  # most of the budget
+        client = self.connect_http2(window=0)
+        reader = frames.Reader(client)
+        client.sendall(frames.call(1, frames.range_all()))
+        reader.until(lambda kind, *_: kind == frames.HEADERS)
+        create = frames.message(bytes_field(1, bytes_field(1, b"w")))
+        client.sendall(frames.open_stream(3, frames.head(WATCH))
+                       + frames.data(3, create, end_stream=False)
+                       + frame(frames.WINDOW_UPDATE, 0, 3, struct.pack(">I", 1 << 30)))
+        reader.until(lambda kind, *_: kind == frames.DATA)
+        client.settimeout(WAIT_SECONDS / 3)  # before the unread response times out
+        for number in range(5):
+            self.server.put("w", f"event {number}")
+            self.assertIn(b"event %d" % number,
+                          reader.until(lambda kind, *_: kind == frames.DATA)[3])
+
     def test_stalled_readers_are_closed_for_a_client_that_reads(self):
         self.fill("big", 5, MEGABYTE)
+        self.assertNotIn("client-memory", self.findings())
         for _ in range(7):  # more than twice the budget
             client = self.connect_http2(window=0)
             client.sendall(frames.call(1, frames.range_all()))
@@ -138,6 +161,7 @@ class OnTheMainThread(MemberCase):
         self.assertEqual(self.count("big"), 5)
         self.assertGreater(self.server.metric(SHED), 0)
         self.server.await_line("closed client connections to free memory")
+        self.assertIn("client-memory", self.findings())
 
     def test_a_response_counts_until_it_has_left_the_kernel(self):
         self.server.put("a", "v" * 60_000)
@@ -203,10 +227,7 @@ class OnTheMainThread(MemberCase):
             self.assertTrue(self.server.responds("/livez"))
             self.server.put("small", "1")
             self.assertEqual(self.server.get("small"), "1")
-            status = subprocess.run([self.ctl, f"--endpoints={self.server.url}", "status", "-wjson",
-                                     "--command-timeout=20s"], capture_output=True, check=False)
-            self.assertIn("client-memory",
-                          [each["kind"] for each in json.loads(status.stdout)["findings"]])
+            self.assertIn("client-memory", self.findings())
         self.assertEqual(len(long.result()["node"]["nodes"]), 40)
         self.assertEqual(waiting.getresponse().status, 200)
         wait_for("the member is ready", lambda: self.server.responds("/readyz"))

@@ -30,7 +30,7 @@ void SlicedRead::start(Order order) {
 void SlicedRead::reserve() {
   if (!call_->is_open()) return;
   // It cannot begin anew, so it takes its turn now.
-  reserve_capacity(services_.budget, call_, ResponseBudget::kSmallBytes + 1,
+  reserve_capacity(services_.budget, call_, net::kSmallResponseBytes + 1,
                    [self = shared_from_this()](ResponseBudget::Share share) {
                      if (!self->call_->is_open()) return;
                      self->share_ = std::move(share);
@@ -61,7 +61,7 @@ void SlicedRead::pin() {
 }
 
 bool SlicedRead::goes_on() {
-  call_->holder().waits();
+  call_->holder().works();
   if (!has_ended_ && !call_->is_open()) end();
   if (!has_ended_ && pin_.is_void()) fail(replica::state_replaced());
   return !has_ended_;

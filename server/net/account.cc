@@ -11,14 +11,26 @@ namespace quorate::net {
 namespace {
 
 bool is_large_and_idle(const Holder& holder) {
-  return holder.total() > kSmallResponseBytes && !holder.is_working();
+  return holder.total() > kSmallResponseBytes && holder.idle_time() > kMoment;
 }
 
-// The highest rank is closed first: large holders that do nothing, and of those the anonymous ones.
-// The transfers of a working client will end by themselves, so they count little.
+// A watcher resumes at its revision, but a list, a snapshot or an upload starts over. Unless such a
+// transfer has stalled, its client may only be pausing.
+bool is_cheap_to_close(const Holder& holder) {
+  const bool uploads = holder.bytes(Use::uploading) > holder.bytes(Use::stalled_input);
+  const bool downloads =
+      !holder.is_watching() && holder.bytes(Use::output) > holder.bytes(Use::stalled_output);
+  return is_large_and_idle(holder) && !uploads && !downloads;
+}
+
+// The highest rank is closed first: large holders that do nothing, by how much they hold and for
+// how long. The transfers of a working client will end by themselves, so they count little.
 std::pair<int, std::size_t> rank_near_limit(const Holder& holder) {
   const std::size_t total = holder.total();
-  if (is_large_and_idle(holder)) return {holder.is_authenticated() ? 1 : 2, total};
+  if (is_large_and_idle(holder)) {
+    return {(is_cheap_to_close(holder) ? 3 : 1) + (holder.is_authenticated() ? 0 : 1),
+            total * static_cast<std::size_t>(holder.idle_time().count())};
+  }
   const std::size_t moving = holder.bytes(Use::output) + holder.bytes(Use::socket) +
                              std::min(holder.bytes(Use::input), holder.bytes(Use::uploading));
   return {0, total - std::min(total, moving) + margin_of(moving)};
@@ -66,8 +78,9 @@ void Holder::works() {
   work_time_.store(account_->now(), std::memory_order_relaxed);
 }
 
-bool Holder::is_working() const {
-  return account_->now() - work_time_.load() <= kMoment;
+std::chrono::milliseconds Holder::idle_time() const {
+  if (bytes(Use::committing) > 0) return {};  // it waits for the cluster
+  return account_->now() - work_time_.load();
 }
 
 void Holder::sent(std::size_t bytes) {
@@ -149,13 +162,13 @@ void Account::end_turn(std::chrono::nanoseconds time) {
   const std::size_t used = process_bytes();
   if (used <= memory_ - margin_ || held <= large_part(memory_)) return;
   const std::size_t excess = std::min(used - (memory_ - margin_), held - large_part(memory_));
-  // Other clients pay only if the idle ones are not enough to save half of the margin.
+  // Other clients pay only if the cheap ones are not enough to save half of the margin.
   if (excess > margin_ / 2) {
     shed(Shed::connection, excess - large_part(margin_), std::mem_fn(&Holder::total),
          rank_near_limit);
   } else if (is_new_tick) {
-    const auto idle = [](const Holder& each) { return is_large_and_idle(each) ? each.total() : 0; };
-    shed(Shed::connection, excess + margin_of(margin_), idle, rank_near_limit);
+    const auto cheap = [](const Holder& it) { return is_cheap_to_close(it) ? it.total() : 0; };
+    shed(Shed::connection, excess + margin_of(margin_), cheap, rank_near_limit);
   }
 }
 

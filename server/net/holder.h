@@ -71,7 +71,7 @@ class Holder final : public Balance,
   void closed();
   // The client has sent bytes of a body, or waits for the server.
   void works();
-  [[nodiscard]] bool is_working() const;
+  [[nodiscard]] std::chrono::milliseconds idle_time() const;
   // The connection has taken these bytes of a response. Thread: the connection's.
   void sent(std::size_t bytes);
   // True if the input is full, and no upload of this connection is under way.
@@ -90,6 +90,8 @@ class Holder final : public Balance,
 
   void set_authenticated() { is_authenticated_ = true; }
   [[nodiscard]] bool is_authenticated() const { return is_authenticated_; }
+  void set_watching() { is_watching_ = true; }
+  [[nodiscard]] bool is_watching() const { return is_watching_; }
 
  private:
   friend class Account;
@@ -101,6 +103,7 @@ class Holder final : public Balance,
   std::atomic<std::chrono::milliseconds> work_time_;
   std::atomic<std::size_t> small_ahead_ = 0;
   std::atomic<bool> is_authenticated_ = false;
+  std::atomic<bool> is_watching_ = false;
 };
 using HolderPtr = boost::intrusive_ptr<Holder>;
 

@@ -81,6 +81,7 @@ TEST_CASE("clients keep a quarter of the memory, however much the store takes") 
 TEST_CASE("near the limit, an idle holder pays before a larger one that works, and only once") {
   AccountWorld world;
   HoldingClient& idle = world.add(Use::output, 20 * kMiB);
+  idle.holder->set_watching();
   idle.frees_at_once = false;
   const HoldingClient& watcher = world.add(Use::connection, 24 * kKiB);
   world.wait(1s);
@@ -93,6 +94,19 @@ TEST_CASE("near the limit, an idle holder pays before a larger one that works, a
   world.measure(140 * kMiB);
   CHECK(working.is_closed);
   CHECK_FALSE(watcher.is_closed);
+}
+
+TEST_CASE("a paused transfer pays only in the last half of the margin, a complete write later") {
+  AccountWorld world;
+  const HoldingClient& paused = world.add(Use::output, 30 * kMiB);
+  const HoldingClient& write =
+      world.add(Use::input, 70 * kMiB).hold(Use::uploading, 70 * kMiB).hold(Use::committing, kMiB);
+  world.measure(130 * kMiB);
+  world.wait(5s);
+  CHECK_FALSE(paused.is_closed);
+  world.measure(145 * kMiB);
+  CHECK(paused.is_closed);
+  CHECK_FALSE(write.is_closed);
 }
 
 }  // namespace

@@ -29,8 +29,12 @@ class Member::Request final : public net::Responder {
     } else if (path_ == "/snapshot") {
       exchange_->begin(200, {});
       on_writable();
+    } else if (path_ == "/events") {
+      exchange_->holder().set_watching();
+      exchange_->begin(200, {});
+      send_event(std::exchange(left_, 0));
     } else if (path_ == "/") {
-      member_.timers_.arm(commit_, std::chrono::milliseconds{20},
+      member_.timers_.arm(timer_, std::chrono::milliseconds{20},
                           [this] { exchange_->respond(200, {}, {}); });
     }
   }
@@ -46,6 +50,12 @@ class Member::Request final : public net::Responder {
     const std::size_t bytes = std::min(left_, kChunkBytes);
     exchange_->write(std::string(bytes, 'v'));
     if ((left_ -= bytes) == 0) exchange_->finish({});
+  }
+  void send_event(std::size_t bytes) {
+    if (exchange_->unsent_bytes() >= net::Exchange::kBacklogBytes) return;
+    exchange_->write(std::string(bytes, 'e'));
+    member_.timers_.arm(timer_, std::chrono::milliseconds{100},
+                        [this, bytes] { send_event(bytes); });
   }
   void list(http::ResponseBudget::Share share) {
     for (std::size_t bytes = 0; bytes < left_;) {
@@ -69,7 +79,7 @@ class Member::Request final : public net::Responder {
   std::size_t received_ = 0;
   net::Charge input_{net::Use::input};
   std::unique_ptr<http::ResponseBudget::Place> place_;
-  net::Timer commit_;
+  net::Timer timer_;
 };
 
 Member::Member(std::size_t memory)

@@ -4,6 +4,7 @@
 //   PUT /             an upload, which is committed a little later
 //   GET /list?N       N bytes, whose number is known only as they are read
 //   GET /snapshot?N   N bytes, as fast as the client reads
+//   GET /events?N     a watch that gets N bytes ten times a second, up to its backlog
 //   POST /watch       keeps its body without passing the gate, and never responds
 #pragma once
 

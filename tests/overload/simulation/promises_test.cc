@@ -241,5 +241,17 @@ TEST_CASE("near the memory limit, the holders pay for what no budget holds") {
   CHECK(flood.cut > 0);
 }
 
+TEST_CASE("near the memory limit, watchers that do not read pay before a larger, paused backup") {
+  World world{128};
+  const Outcome& backup =
+      world.add({.path = "/snapshot", .bytes = 3 * kMB, .pause_after = kMB, .pause = 5s});
+  const Outcome& watchers =
+      world.add({.path = "/events", .bytes = 4000, .connections = 600, .withholds_window = true});
+  world.add({.path = "/list", .bytes = 10 * kMB, .pause_after = kMB, .pause = 4s});
+  world.run();
+  CHECK(watchers.cut > 0);
+  CHECK(backup.served == 1);
+}
+
 }  // namespace
 }  // namespace quorate::overload

@@ -1,5 +1,6 @@
 """Reads the results of old tests, and tells differences from flaky tests."""
 
+import collections
 import re
 from collections.abc import Callable, Mapping, Sequence, Set
 from dataclasses import dataclass, field
@@ -8,6 +9,7 @@ from typing import Any
 from release.findings import Findings
 
 DETAIL_LINES = 25
+REPEATS = 5
 # How unittest and doctest begin the report of a failed case.
 _CASE = re.compile(r"^(?:(?:FAIL|ERROR): \w+ \(\w+\.([\w.]+)\)|TEST CASE: +(.+))", re.MULTILINE)
 _STEP = re.compile(r"^(\S+\.md):(?:(\d+):)? (?!\d+ steps)", re.MULTILINE)
@@ -22,7 +24,8 @@ class Outcome:
     output: str = ""
 
 
-Rerun = Callable[[Sequence[str]], Mapping[str, Outcome]]
+# Takes the tests, and the number of the repeat.
+Rerun = Callable[[Sequence[str], int], Mapping[str, Outcome]]
 
 
 def _reports(start: re.Pattern[str], output: str) -> list[tuple[re.Match[str], str]]:
@@ -69,25 +72,30 @@ def _named(outcomes: Mapping[str, Outcome]) -> dict[str, tuple[str, str]]:
             for case, details in outcome.failures.items()}
 
 
-def _repeated(rerun: Rerun, failures: Mapping[str, tuple[str, str]]) -> dict[str, tuple[str, str]]:
-    tests = sorted({test for test, _ in failures.values()})
-    return _named(rerun(tests)) if tests else {}
+def _repeated(rerun: Rerun, tests: Sequence[str]) -> dict[str, list[str]]:
+    """Returns the details of each time that a case has failed."""
+    failures: dict[str, list[str]] = collections.defaultdict(list)
+    for number in range(1, REPEATS + 1) if tests else ():
+        for name, (_, details) in _named(rerun(tests, number)).items():
+            failures[name].append(details)
+    return failures
 
 
 def compare_runs(first: Mapping[str, Outcome], accepted: Set[str], again: Rerun,
                  with_old: Rerun) -> Findings:
-    """A test differs if it fails twice with today's programs, in cases that pass with the old."""
+    """Repeats each failed test with both releases. A case differs if only today's programs fail it
+    again, or if they always fail it and the old ones do not."""
     failed = _named(first)
     findings = Findings(f"{len(first)} run")
     findings.skipped = {test: each.skip_reason for test, each in first.items() if each.skip_reason}
     findings.differences = {name: failed.pop(name)[1] for name in sorted(accepted & failed.keys())}
-    twice = {name: each for name, each in _repeated(again, failed).items() if name not in accepted}
-    also_old = _repeated(with_old, twice)
-    for name in sorted(failed.keys() - twice.keys()):
-        findings.skipped[name] = "flaky: it failed once with today's programs, but not again"
-    for name, (_, details) in twice.items():
-        if name in also_old:
-            findings.skipped[name] = "it fails with the previous programs too"
-        else:
-            findings.differences[name] = details
+    tests = sorted({test for test, _ in failed.values()})
+    new, old = _repeated(again, tests), _repeated(with_old, tests)
+    for name in sorted((failed.keys() | new.keys()) - accepted):
+        today, before = len(new[name]), len(old[name])
+        counts = (f"failed {today} of {REPEATS} repeats with today's programs, "
+                  f"and {before} with the previous ones")
+        differs = today > before and (before == 0 or today == REPEATS)
+        details = new[name][-1] if today else failed[name][1]
+        (findings.differences if differs else findings.flaky)[name] = f"{counts}\n{details}"
     return findings

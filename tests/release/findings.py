@@ -12,6 +12,7 @@ class Findings:
     differences: dict[str, str] = field(default_factory=dict)
     documented: dict[str, str] = field(default_factory=dict)  # the manual accepts these
     skipped: dict[str, str] = field(default_factory=dict)  # with the reason
+    flaky: dict[str, str] = field(default_factory=dict)  # failures that prove no difference
     left_out: Set[str] = frozenset()  # by the user's choice
     has_run: bool = True
 
@@ -53,6 +54,7 @@ def judge(findings: Findings, accepted: Mapping[str, str]) -> Judgement:
                                    if name in accepted}
     groups = {
         "skipped": findings.skipped,
+        "flaky": findings.flaky,
         "accepted": known,
         "DIFFERENT": {name: details for name, details in findings.differences.items()
                       if name not in known},

@@ -74,8 +74,8 @@ def _compare(subject: Subject, part: str, names: Sequence[str], run: Run) -> Fin
     chosen = _chosen(names, subject.only)
     findings = compare_runs(
         run(subject.new, part, chosen), subject.accepted.keys(),
-        again=lambda failed: run(subject.new, f"{part}-again", failed),
-        with_old=lambda failed: run(subject.old, f"{part}-previous", failed))
+        again=lambda failed, number: run(subject.new, f"{part}-again-{number}", failed),
+        with_old=lambda failed, number: run(subject.old, f"{part}-previous-{number}", failed))
     findings.left_out = set(names) - set(chosen)
     return findings
 

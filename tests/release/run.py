@@ -9,7 +9,8 @@ import traceback
 from collections.abc import Callable
 from pathlib import Path
 
-from release import fields, flags, metrics, old_tests, previous, routes, texts, under_load
+from release import (fields, flags, instructions, metrics, old_tests, previous, routes, texts,
+                     under_load)
 from release.findings import Findings, Judgement, judge
 from release.subject import Subject
 from release.trees import CTL, ROOT, SERVER, CannotRun, Tree, release_tree
@@ -21,6 +22,7 @@ PARTS: dict[str, tuple[Callable[[Subject], Findings], str]] = {
     "routes": (routes.check, "the HTTP routes of the client port and the peer port"),
     "metrics": (metrics.check, "the names, types and labels of the metrics"),
     "fields": (fields.check, "the fields of JSON output and of protobuf messages"),
+    "callgrind": (instructions.check, "the instructions that each chief request takes"),
     "examples": (old_tests.check_examples, "the previous manual's examples"),
     "upgrade": (under_load.check_upgrade, "a rolling upgrade and a rollback, in the soak test"),
     "tests": (old_tests.check_tests, "the previous release's command line and process tests"),

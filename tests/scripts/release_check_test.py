@@ -15,6 +15,7 @@ from release.failures import Outcome, by_page, compare_runs, outcome_of  # noqa:
 from release.fields import fields_in  # noqa: E402
 from release.findings import Findings, judge, missing, skipped  # noqa: E402
 from release.flags import commands_in, flags_in  # noqa: E402
+from release.instructions import compare_counts  # noqa: E402
 from release.literals import literals_in  # noqa: E402
 from release.metrics import metrics_in  # noqa: E402
 from release.under_load import compare_rows  # noqa: E402
@@ -95,6 +96,11 @@ class Inventories(unittest.TestCase):
                               *(f"| {row} | /s | 1 | 1 | {by} | 5 |" for row, by in rows.items())])
         self.assertEqual((set(found.differences), set(found.skipped)), ({"one: a"}, {"one: e"}))
 
+    def test_five_percent_more_instructions_differ(self):
+        found = compare_counts({"put": 33_800, "read": 1000, "list": 1000},
+                               {"put": 36_700, "read": 1049, "list": 500})
+        self.assertEqual(set(found.differences), {"put"})
+
 
 def failing(*cases):
     return Outcome({case: "details" for case in cases})
@@ -117,17 +123,21 @@ class OldTests(unittest.TestCase):
         self.assertEqual(pages("Traceback\n"), [{""}, {""}])
 
     def test_only_a_repeated_failure_that_the_old_programs_lack_differs(self):
-        first = {"flaky": failing(""), "broken": failing("x", "y"), "known": failing("z"),
+        first = {"t": failing("once", "rare", "both", "always", "broken"), "known": failing("z"),
                  "fine": Outcome()}
-        asked = []
 
-        def rerun(outcomes):
-            return lambda tests: asked.append(tests) or outcomes
-        found = compare_runs(first, {"known z"}, again=rerun({"broken": failing("x", "y")}),
-                             with_old=rerun({"broken": failing("x")}))
-        self.assertEqual(asked, [["broken", "flaky"], ["broken"]])
-        self.assertEqual(set(found.differences), {"broken y", "known z"})
-        self.assertEqual(set(found.skipped), {"flaky", "broken x"})
+        def rerun(**repeats):
+            def run(tests, number):
+                self.assertEqual(tests, ["t"])
+                return {"t": failing(*(case for case in repeats if number in repeats[case]))}
+            return run
+        every = range(1, 6)
+        found = compare_runs(first, {"known z"},
+                             again=rerun(rare=[4], both=[1, 2], always=every, broken=every),
+                             with_old=rerun(both=[5], always=[2], broken=every))
+        self.assertEqual(set(found.differences), {"t rare", "t always", "known z"})
+        self.assertEqual(set(found.flaky), {"t once", "t both", "t broken"})
+        self.assertRegex("".join(judge(found, {}).lines), r"t both: failed 2 of 5 .*, and 1 with")
 
 
 if __name__ == "__main__":

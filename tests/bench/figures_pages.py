@@ -1,5 +1,5 @@
 """Shows results as Markdown, and writes them into the pages: docs/performance.md has every
-published row, README.md has a few of them, and both show docs/performance.svg. The costs with
+published row, and shows docs/performance.svg. README.md has a few rows. The costs with
 the zones, and the defragmentation, have markers of their own, so that they can be renewed alone."""
 
 import dataclasses
@@ -8,7 +8,6 @@ from pathlib import Path
 
 import cost_rows
 import defrag_rows
-import pod_rows
 import zone_rows
 from chart import chart_of
 from results import OVERLOADED, SATURATED, STALLED, Results, Row, median_with_spread, comparison_of
@@ -16,11 +15,10 @@ from results import OVERLOADED, SATURATED, STALLED, Results, Row, median_with_sp
 ROOT = Path(__file__).resolve().parents[2]
 ALL, SHORT, CHART = ROOT / "docs/performance.md", ROOT / "README.md", ROOT / "docs/performance.svg"
 
-# The README shows these rows of the first table.
-HEADLINES = ("puts, 300 clients", "reads, 300 clients", "put latency, p99",
-             "pause after kill -9 of the leader", "memory of a member")
-# It also shows these rows of Kubernetes' load.
-POD_HEADLINES = ("updates of 15 kB pods",)
+# The README shows these rows of the first table, and a cost in which etcd is better.
+HEADLINES = ("puts, 300 clients", "reads, 300 clients", "pause after kill -9 of the leader",
+             "memory of a member")
+COST_HEADLINE = cost_rows.STEADY.disk_row
 COST_SECTIONS = (cost_rows.SECTION, zone_rows.SECTION)
 OWN_MARKERS = dict.fromkeys(COST_SECTIONS, "costs") | {defrag_rows.SECTION: "defrag"}
 
@@ -73,41 +71,17 @@ def report_of(results: Results) -> str:
     return "\n\n".join([caption_of(results), *tables, *footnotes_of("".join(tables))]) + "\n"
 
 
-def some_rows(table: str, names: tuple[str, ...]) -> str:
-    head, rule, *rows = table.splitlines()
+def headlines(figures: str, costs: str) -> str:
+    """The README's table, from two reports. The costs keep their caption if it is another."""
+    caption, first, *_ = figures.split("\n\n")
+    head, rule, *rows = first.splitlines()
     row_of = {row.split("|")[1].strip(): row for row in rows}
-    return "\n".join([head, rule, *(row_of[name] for name in names if name in row_of)])
-
-
-def headlines(report: str) -> str:
-    """The README's part of a report: the caption, and some rows of two tables."""
-    caption, first, *others = report.split("\n\n")
-    short = [some_rows(first, HEADLINES)]
-    short += [some_rows(table, POD_HEADLINES) for table in others
-              if table.startswith(f"| {pod_rows.SECTION} |")]
-    return "\n\n".join([caption, *short, *footnotes_of("".join(short))]) + "\n"
-
-
-def cost_headlines(report: str, above: str) -> str:
-    """The README's part of a report of the costs: all but the zones. The caption stays only if the
-    report `above` has another."""
-    caption, *parts = report.rstrip("\n").split("\n\n")
-    short = [] if above.startswith(caption + "\n\n") else [caption]
-    short += [part for part in parts if not part.startswith(f"| {zone_rows.SECTION} |")]
-    return "\n\n".join(short) + "\n"
-
-
-def summary_of(report: str) -> str:
-    """The sentence on the README's first screen, from the tables of the figures and the costs."""
-    def ratio(name: str) -> str:
-        row = next(line for line in report.splitlines() if line.startswith(f"| {name} |"))
-        return row.split("|")[5].strip() or "not comparable"
-    etcd = report.partition(" beside ")[2].partition(",")[0]
-    return (f"In [our benchmarks](#speed) against {etcd}, write throughput is "
-            f"{ratio('puts, 300 clients')}, read throughput {ratio('reads, 300 clients')},\n"
-            f"memory use {ratio('memory of a member')}, and a quiet cluster's CPU time "
-            f"{ratio(cost_rows.QUIET.cpu_row)}, but disk writes under a steady load are "
-            f"{ratio(cost_rows.STEADY.disk_row)}.\n")
+    table = "\n".join([head, rule, *(row_of[name] for name in HEADLINES if name in row_of),
+                       *(row for row in costs.splitlines() if f"| {COST_HEADLINE} |" in row)])
+    parts = [caption, table, *footnotes_of(table)]
+    if (other := costs.partition("\n\n")[0]) not in ("", caption):
+        parts.append(f"The last row: {other}")
+    return "\n\n".join(parts) + "\n"
 
 
 def between_markers(name: str) -> re.Pattern[str]:
@@ -128,11 +102,9 @@ def shown_in(page: Path, name: str = "figures") -> str:
     return found[0]
 
 
-def readme_parts() -> dict[str, str]:
-    """The README's texts by their markers, as they follow from docs/performance.md."""
-    figures, costs = shown_in(ALL), shown_in(ALL, "costs")
-    return {"summary": summary_of(figures + costs), "figures": headlines(figures),
-            "costs": cost_headlines(costs, figures)}
+def readme_figures() -> str:
+    """The README's figures, as they follow from docs/performance.md."""
+    return headlines(shown_in(ALL), shown_in(ALL, "costs"))
 
 
 def write(results: Results) -> None:
@@ -142,7 +114,6 @@ def write(results: Results) -> None:
         parts.setdefault(marker, dataclasses.replace(results, rows=[])).rows.append(row)
     for name, part in parts.items():
         replace_between_markers(ALL, name, report_of(part))
-    for name, text in readme_parts().items():
-        replace_between_markers(SHORT, name, text)
+    replace_between_markers(SHORT, "figures", readme_figures())
     if "figures" in parts:
         CHART.write_text(chart_of(parts["figures"]), encoding="utf-8")

@@ -2,7 +2,6 @@
 """Tests how scripts/bench turns samples into tables and a chart. Starts no server."""
 
 import dataclasses
-import re
 import tempfile
 import unittest
 from pathlib import Path
@@ -10,12 +9,10 @@ from xml.etree import ElementTree
 
 import cluster_rows
 import cost_rows
-import pod_rows
 import size_page
 import zone_rows
 from chart import PLOT_LEFT, PLOT_RIGHT, WIDTH, chart_of
-from figures_pages import (HEADLINES, POD_HEADLINES, cost_headlines, headlines, report_of,
-                           summary_of)
+from figures_pages import COST_HEADLINE, HEADLINES, headlines, report_of
 from kv_steps import p99_sample
 from long_checks import Period, Record, checks_of
 from results import (OVERLOADED, SATURATED, Results, Sample, median_with_spread, number,
@@ -89,7 +86,7 @@ class Reports(unittest.TestCase):
 
     def test_a_loaded_machine_shows_everywhere(self):
         results = dataclasses.replace(add(empty(), "puts", "/s", [1], [2]), others_share=0.4)
-        for text in (report_of(results), headlines(report_of(results)), chart_of(results)):
+        for text in (report_of(results), headlines(report_of(results), ""), chart_of(results)):
             self.assertIn("The machine was loaded", text)
 
     def test_a_report_marks_a_quick_run(self):
@@ -97,7 +94,7 @@ class Reports(unittest.TestCase):
 
     def test_a_saturated_generator_is_marked_and_explained(self):
         results = add(empty(), HEADLINES[0], "/s", [1], [2], [SATURATED])
-        for text in (report_of(results), headlines(report_of(results))):
+        for text in (report_of(results), headlines(report_of(results), "")):
             self.assertIn("| 1.00 † | 2.00 |", text)
             self.assertIn("† The load generator was saturated", text)
         self.assertIn("† The load generator was saturated", chart_of(results))
@@ -115,52 +112,30 @@ class Reports(unittest.TestCase):
         results = add(empty(), HEADLINES[0], "/s", [111], [222])
         add(results, "another row", "/s", [333], [444], [SATURATED])
         add(results, HEADLINES[0], "/s", [555], [666], section="one server")
-        short = headlines(report_of(results))
+        short = headlines(report_of(results), "")
         self.assertIn("| 111 | 222 |", short)
         for part in ("333", "555", "†"):
             self.assertNotIn(part, short)
 
-    def test_the_headlines_show_pods_of_15_kb_beside_the_small_values(self):
-        results = add(empty(), HEADLINES[0], "/s", [111], [222])
-        add(results, "updates of 4 kB pods", "/s", [333], [444], section=pod_rows.SECTION)
-        add(results, "updates of 15 kB pods", "/s", [555], [666], section=pod_rows.SECTION)
-        short = headlines(report_of(results))
-        self.assertIn("| 111 | 222 |", short)
-        self.assertIn("| 555 | 666 |", short)
-        self.assertNotIn("333", short)
-
-    def test_the_headlines_of_the_costs_leave_out_the_zones(self):
-        results = add(empty(), cost_rows.QUIET.cpu_row, "s", [111], [222], [OVERLOADED],
-                      section=cost_rows.SECTION)
-        add(results, "a read", "ms", [333], [444], section=zone_rows.SECTION)
-        short = cost_headlines(report_of(results), above="")
-        for part in ("etcd 3.7.1", "| 111 ‡ | 222 |", "‡ The server did not keep up"):
+    def test_the_headlines_end_with_one_cost(self):
+        above = report_of(add(empty(), HEADLINES[0], "/s", [1], [2]))
+        costs = add(empty(), COST_HEADLINE, "MB", [111], [222], [OVERLOADED],
+                    section=cost_rows.SECTION)
+        add(costs, "a read", "ms", [333], [444], section=zone_rows.SECTION)
+        short = headlines(above, report_of(costs))
+        for part in ("| 1.00 | 2.00 |", "| 111 ‡ | 222 |", "‡ The server did not keep up"):
             self.assertIn(part, short)
         self.assertNotIn("333", short)
 
     def test_the_readme_repeats_the_caption_only_for_costs_of_another_run(self):
         above = report_of(add(empty(), HEADLINES[0], "/s", [1], [2]))
-        costs = add(empty(), cost_rows.QUIET.cpu_row, "s", [1], [2], section=cost_rows.SECTION)
-        self.assertNotIn("Hardware", cost_headlines(report_of(costs), above))
-        earlier = above.replace("abc1234", "0000000")
-        self.assertIn("abc1234", cost_headlines(report_of(costs), earlier))
-
-    def test_the_summary_has_the_ratios_of_the_first_table_and_of_the_costs(self):
-        results = add(empty(), "puts, 300 clients", "/s", [1], [2])
-        add(results, "reads, 300 clients", "/s", [1], [3])
-        add(results, "memory of a member", "MB", [4], [1])
-        add(results, "puts, 300 clients", "/s", [1], [9], section="one server")
-        add(results, cost_rows.QUIET.cpu_row, "s", [5], [1], section=cost_rows.SECTION)
-        add(results, cost_rows.STEADY.disk_row, "MB", [1], [6], section=cost_rows.SECTION)
-        summary = summary_of(report_of(results))
-        self.assertIn("against etcd 3.7.1, ", summary)
-        self.assertEqual(re.findall(r"(\d)\.0× (\w+)", summary), [
-            ("2", "better"), ("3", "better"), ("4", "better"), ("5", "better"), ("6", "worse")])
+        costs = report_of(add(empty(), COST_HEADLINE, "MB", [1], [2], section=cost_rows.SECTION))
+        self.assertEqual(headlines(above, costs).count("Hardware"), 1)
+        self.assertIn("abc1234", headlines(above.replace("abc1234", "0000000"), costs))
 
     def test_every_headline_is_measured(self):
-        for wanted, rows in ((HEADLINES, cluster_rows), (POD_HEADLINES, pod_rows)):
-            names = {step.name for scenario in rows.SCENARIOS for step in scenario.steps}
-            self.assertEqual(set(wanted) - names, set())
+        names = {step.name for scenario in cluster_rows.SCENARIOS for step in scenario.steps}
+        self.assertEqual(set(HEADLINES) - names, set())
 
 
 class Saved(unittest.TestCase):

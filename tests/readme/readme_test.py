@@ -293,9 +293,8 @@ def run_page(args, page):
 
 
 def check_figures():
-    for name, text in figures_pages.readme_parts().items():
-        if figures_pages.shown_in(figures_pages.SHORT, name) != text:
-            raise Failure(f"README.md: docs/performance.md gives this for its {name}:\n{text}")
+    if figures_pages.shown_in(figures_pages.SHORT) != (text := figures_pages.readme_figures()):
+        raise Failure(f"README.md: docs/performance.md gives these figures:\n{text}")
 
 
 def check_all(args):

@@ -182,7 +182,12 @@ download_etcd_of_debian12() {
 # peers: etcd and etcdctl, unpacked under build/peers and never installed; sets QUORATE_PEERS for
 # tests and measurements that compare with them. The tests list how we differ from Debian 12's etcd,
 # so a later Debian downloads that one too. Other systems take their own.
+# QUORATE_PEERS may name a directory with another etcd.
 peers() {
+  if [ "${QUORATE_PEERS:-$root/build/peers}" != "$root/build/peers" ]; then
+    QUORATE_PEERS=$(realpath -e "$QUORATE_PEERS")
+    return
+  fi
   export QUORATE_PEERS=$root/build/peers
   [ -x "$QUORATE_PEERS/usr/bin/etcd" ] && [ -x "$QUORATE_PEERS/usr/bin/etcdctl" ] && return 0
   if ! has_apt; then

@@ -10,8 +10,11 @@
 namespace quorate::net {
 namespace {
 
-bool is_large_and_idle(const Holder& holder) {
-  return holder.total() > kSmallResponseBytes && holder.idle_time() > kMoment;
+// Many small buffers add up too, but a small request gets the time for its response.
+bool is_idle_holder(const Holder& holder) {
+  if (holder.total() > kSmallResponseBytes) return holder.idle_time() > kMoment;
+  return holder.bytes(Use::input) + holder.bytes(Use::output) > 0 &&
+         holder.idle_time() > kStallTime;
 }
 
 // A watcher resumes at its revision, but a list, a snapshot or an upload starts over. Unless such a
@@ -20,14 +23,14 @@ bool is_cheap_to_close(const Holder& holder) {
   const bool uploads = holder.bytes(Use::uploading) > holder.bytes(Use::stalled_input);
   const bool downloads =
       !holder.is_watching() && holder.bytes(Use::output) > holder.bytes(Use::stalled_output);
-  return is_large_and_idle(holder) && !uploads && !downloads;
+  return is_idle_holder(holder) && !uploads && !downloads;
 }
 
-// The highest rank is closed first: large holders that do nothing, by how much they hold and for
+// The highest rank is closed first: holders that do nothing, by how much they hold and for
 // how long. The transfers of a working client will end by themselves, so they count little.
 std::pair<int, std::size_t> rank_near_limit(const Holder& holder) {
   const std::size_t total = holder.total();
-  if (is_large_and_idle(holder)) {
+  if (is_idle_holder(holder)) {
     return {(is_cheap_to_close(holder) ? 3 : 1) + (holder.is_authenticated() ? 0 : 1),
             total * static_cast<std::size_t>(holder.idle_time().count())};
   }

@@ -109,5 +109,18 @@ TEST_CASE("a paused transfer pays only in the last half of the margin, a complet
   CHECK_FALSE(write.is_closed);
 }
 
+TEST_CASE("near the limit, a small buffer pays only once it has stalled") {
+  AccountWorld world;
+  const HoldingClient& small = world.add(Use::input, 8 * kKiB);
+  const HoldingClient& watcher = world.add(Use::connection, 24 * kKiB);
+  world.add(Use::input, 100 * kMiB).hold(Use::committing, kMiB);
+  world.measure(130 * kMiB);
+  world.wait(5s);
+  CHECK_FALSE(small.is_closed);
+  world.wait(5s);
+  CHECK(small.is_closed);
+  CHECK_FALSE(watcher.is_closed);
+}
+
 }  // namespace
 }  // namespace quorate::net

@@ -10,12 +10,14 @@ import signal
 import time
 from collections.abc import Callable, Iterator
 
+from soak.clients.connections import leads
 from soak.deployment import Deployment
 from soak.machine import NETWORKS, PEER_PORTS, Machine
 
 Fault = Callable[[Deployment, list[Machine], random.Random], Iterator[str]]
 
 NOWHERE = "02:00:00:00:ff:ff"  # a MAC address that no machine has
+ELECTION_SECONDS = 2  # the longest randomized election timeout
 
 
 def names(machines: list[Machine]) -> str:
@@ -84,6 +86,24 @@ def one_way(deployment: Deployment, victims: list[Machine], rng: random.Random) 
     yield f"firewall for connections from {names(senders)} to {names(receivers)}"
     for machine in senders:
         machine.ip([f"rule delete {rule}" for rule in rules])
+
+
+def lagging_candidate(deployment: Deployment, _: list[Machine],
+                      rng: random.Random) -> Iterator[str]:
+    """A follower misses committed entries, and is campaigning when the leader dies. The other
+    voters restart, or they would notice the death at once and campaign first."""
+    voters = rng.sample(deployment.voters(), len(deployment.voters()))
+    leader, *followers = sorted(voters, key=lambda each: not leads(deployment, each))
+    followers.sort(key=lambda each: each is not deployment.long_lived)
+    lagging, others = followers[:1], followers[1:]
+    with dropping([leader], lagging):
+        yield f"{names(lagging)} lags behind {leader.name}, and then campaigns without it"
+        time.sleep(ELECTION_SECONDS)
+        if leader is deployment.long_lived:
+            return
+        with leader.down(signal.SIGKILL):
+            list(_down(others, signal.SIGKILL))
+            time.sleep(2 * ELECTION_SECONDS)
 
 
 def move(deployment: Deployment, victims: list[Machine], rng: random.Random) -> Iterator[str]:
@@ -158,7 +178,7 @@ def store_failure(deployment: Deployment, _: list[Machine], rng: random.Random) 
 
 
 FAULTS: dict[str, Fault] = {fault.__name__: fault for fault in (
-    kill, stop, pause, partition, one_way, move, slow_disk, disk_error, full_disk, clock_jump,
-    store_failure)}
+    kill, stop, pause, partition, one_way, lagging_candidate, move, slow_disk, disk_error,
+    full_disk, clock_jump, store_failure)}
 MILD = ("clock_jump", "store_failure")  # these excuse no failed request
 RESTARTING = ("kill", "stop", "move", "disk_error")

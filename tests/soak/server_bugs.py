@@ -30,6 +30,9 @@ BUGS = {
             _SIMULATED["a new leader goes on with the time that a lease had under the last one"],
             wrong="later(now, extension / 4)"),  # an unused parameter would be a warning
         ("leases", "locks", "tolerance")),
+    "vote_for_short_log": (
+        _SIMULATED["a vote goes to a candidate that lacks entries"],
+        ("linearizability", "watches", "exits")),
     "read_before_apply": (
         _SIMULATED["a read does not wait until what it must see is applied"],
         ("linearizability", "readyz")),

@@ -15,7 +15,7 @@ from soak.machine import Machine
 
 STORM_SECONDS = 16  # all faults of a round begin within this time
 FAULTS_PER_ROUND = 6
-NETWORK_FAULTS = ("partition", "one_way")
+NETWORK_FAULTS = ("partition", "one_way", "lagging_candidate")
 DURATIONS = (0.3, 1, 3, 5, 8, 12)
 
 

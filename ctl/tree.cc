@@ -78,7 +78,7 @@ std::unique_ptr<Command> make_tree(const std::string& program) {
             .examples = "",
             .group = Group::none});
   root->add(keys::make_get());
-  root->add(v3::make_put());
+  root->add(keys::make_put());
   root->add(keys::make_del());
   root->add(v3::make_txn());
   root->add(v3::make_compaction());

@@ -1,4 +1,4 @@
-// Commands that read, delete, copy or move any number of keys.
+// Commands that read, write, delete, copy or move any number of keys.
 #pragma once
 
 #include <memory>
@@ -8,6 +8,7 @@
 namespace quorate::ctl::keys {
 
 [[nodiscard]] std::unique_ptr<Command> make_get();
+[[nodiscard]] std::unique_ptr<Command> make_put();
 [[nodiscard]] std::unique_ptr<Command> make_del();
 [[nodiscard]] std::unique_ptr<Command> make_cp();
 [[nodiscard]] std::unique_ptr<Command> make_mv();

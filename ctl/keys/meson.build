@@ -1,4 +1,4 @@
-# `get`, `del`, `cp` and `mv`. They use the pages and batches of ctl/browse.
+# `get`, `put`, `del`, `cp` and `mv`. They use the pages and batches of ctl/browse.
 ctl_keys_lib = static_library(
   'ctl_keys',
   'copy_commands.cc',
@@ -7,6 +7,7 @@ ctl_keys_lib = static_library(
   'get.cc',
   'matches.cc',
   'page_output.cc',
+  'put.cc',
   'read_progress.cc',
   include_directories : root_inc,
   cpp_args : cold_args,

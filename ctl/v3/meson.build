@@ -36,7 +36,6 @@ ctl_v3_lib = static_library(
   'commands/member_id.cc',
   'commands/move_leader.cc',
   'commands/auth/permission_range.cc',
-  'commands/put.cc',
   'commands/auth/role.cc',
   'commands/snapshot_save.cc',
   'commands/snapshot_target.cc',

@@ -1,4 +1,4 @@
-// The commands of etcdctl that talk to a cluster. `get` and `del` are in ctl/keys.
+// The commands of etcdctl that talk to a cluster. `get`, `put` and `del` are in ctl/keys.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,6 @@ using DefragDirectory = Outcome<> (*)(const std::string& data_dir, Invocation& i
 [[nodiscard]] std::unique_ptr<Command> make_compaction();
 [[nodiscard]] std::unique_ptr<Command> make_lease();
 [[nodiscard]] std::unique_ptr<Command> make_lease_keep_alive();  // a subcommand of `lease`
-[[nodiscard]] std::unique_ptr<Command> make_put();
 [[nodiscard]] std::unique_ptr<Command> make_txn();
 [[nodiscard]] std::unique_ptr<Command> make_watch();
 

@@ -2,40 +2,42 @@
 
 #include <fmt/format.h>
 
+#include "ctl/keys/commands.h"
 #include "ctl/shell/io/input_file.h"
 #include "ctl/v3/client/write_leases.h"
-#include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/kv_requests.h"
 #include "ctl/v3/context.h"
 #include "ctl/v3/output/printed_text.h"
 
-namespace quorate::ctl::v3 {
+namespace quorate::ctl::keys {
 namespace {
+
+namespace pb = etcdserverpb;
 
 constexpr std::size_t kDefaultSendBytesMax = std::size_t{2} << 20;
 
-Outcome<std::string> read_value_file(const std::string& path, const ClientConfig& config) {
+Outcome<std::string> read_value_file(const std::string& path, const v3::ClientConfig& config) {
   const auto bytes_max = config.send_bytes_max > 0 ? config.send_bytes_max : kDefaultSendBytesMax;
   auto file = InputFile::open(path);
   if (!file) return Failure{kExitError, file.error().message};
   auto value = file->read_rest(bytes_max);
   if (!value) return Failure{kExitError, value.error().message};
   if (value->size() <= bytes_max) return std::move(*value);
-  return Failure{kExitError, too_large_text(file->name(), bytes_max)};
+  return Failure{kExitError, v3::too_large_text(file->name(), bytes_max)};
 }
 
-Outcome<pb::PutResponse> put_with_ttl(Context& context, pb::PutRequest request,
+Outcome<pb::PutResponse> put_with_ttl(v3::Context& context, pb::PutRequest request,
                                       std::int64_t ttl_seconds) {
   const auto client = context.connect();
   if (!client) return client.error();
-  WriteLeases leases{**client, context.flags().command_timeout};
+  v3::WriteLeases leases{**client, context.flags().command_timeout};
   const auto lease = leases.lease_for(ttl_seconds);
-  if (!lease) return Failure{kExitError, error_text(lease.error())};
+  if (!lease) return Failure{kExitError, v3::error_text(lease.error())};
   request.set_lease(*lease);
   auto response = (*client)->call(rpc::kPut, request, context.deadline());
   if (response) return std::move(*response);
-  Failure failure{kExitError, error_text(response.error())};
-  if (is_outcome_unknown(response.error())) {
+  Failure failure{kExitError, v3::error_text(response.error())};
+  if (v3::is_outcome_unknown(response.error())) {
     failure.after = fmt::format(
         "The key may have been written, so its lease {:016x} is left to expire.\n", *lease);
   } else {
@@ -44,10 +46,10 @@ Outcome<pb::PutResponse> put_with_ttl(Context& context, pb::PutRequest request,
   return failure;
 }
 
-class Put final : public ClientCommand {
+class Put final : public v3::ClientCommand {
  public:
   Put()
-      : ClientCommand{
+      : v3::ClientCommand{
             {.use = "put [options] <key> <value> (<value> can also be given from stdin)",
              .summary = "Set the value of a key",
              .description =
@@ -68,7 +70,7 @@ class Put final : public ClientCommand {
     flags().add("file", file_, "take the value from this file, byte for byte (-: standard input)");
   }
 
-  Outcome<> run(Context& context, const std::vector<std::string>& args) override {
+  Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override {
     const auto ttl_seconds = ttl();
     if (!ttl_seconds) return ttl_seconds.error();
     put_.input_bytes_max = context.flags().input_bytes_max();
@@ -78,8 +80,9 @@ class Put final : public ClientCommand {
                                            : context.ask(rpc::kPut, *request);
     if (!response) return response.error();
     if (!has("--ttl") && !has("--file")) return context.printer().put(*response);
-    const auto text = printed_text(context.flags().output, context.err(),
-                                   [&](Printer& printer) { return printer.put(*response); });
+    const auto text =
+        v3::printed_text(context.flags().output, context.err(),
+                         [&](v3::Printer& printer) { return printer.put(*response); });
     if (!text) return text.error();
     context.out() << *text;
     return {};
@@ -94,12 +97,12 @@ class Put final : public ClientCommand {
     if (has("--lease") || put_.ignore_lease) {
       return bad_args("--ttl gives the key a new lease: omit --lease and --ignore-lease");
     }
-    const auto seconds = parse_ttl(ttl_);
+    const auto seconds = v3::parse_ttl(ttl_);
     if (!seconds) return bad_args("--ttl " + seconds.error().message);
     return *seconds;
   }
 
-  Outcome<pb::PutRequest> request_from_file(Context& context,
+  Outcome<pb::PutRequest> request_from_file(v3::Context& context,
                                             const std::vector<std::string>& args) const {
     if (args.size() != 1 || put_.ignore_value) {
       return bad_args("with --file, put needs a key, and neither a value nor --ignore-value");
@@ -111,7 +114,7 @@ class Put final : public ClientCommand {
     return put_.request({args[0], std::move(*value)});
   }
 
-  PutFlags put_;
+  v3::PutFlags put_;
   std::string ttl_;
   std::string file_;
 };
@@ -122,4 +125,4 @@ std::unique_ptr<Command> make_put() {
   return std::make_unique<Put>();
 }
 
-}  // namespace quorate::ctl::v3
+}  // namespace quorate::ctl::keys

@@ -9,6 +9,7 @@
 #include "common/text/utf8.h"
 #include "ctl/browse/read/cursor.h"
 #include "ctl/completion/typed_line.h"
+#include "ctl/shell/io/input_file.h"
 #include "ctl/shell/paths.h"
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client_command.h"
@@ -104,7 +105,9 @@ Words ask_server(Command& command, const Invocation& invocation, const std::stri
 }  // namespace
 
 bool print_candidates(Command& root, const std::string& shell, Invocation& invocation) {
-  const TypedLine line = read_typed_line(read_all(kInputBytesMax));
+  const auto input = read_standard_input(kInputBytesMax);
+  if (!input) return false;
+  const TypedLine line = read_typed_line(*input);
   if (line.words.empty() || line.current.starts_with('-')) return false;
   const auto found = find_command(root, {line.words.begin() + 1, line.words.end()});
   if (!found || dynamic_cast<v3::ClientCommand*>(found->command) == nullptr) return false;

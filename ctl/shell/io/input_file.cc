@@ -59,4 +59,10 @@ Result<std::string> InputFile::read_rest(std::size_t bytes_max) {
   return bytes;
 }
 
+Result<std::string> read_standard_input(std::size_t bytes_max) {
+  auto input = InputFile::open("-");
+  if (!input) return input.error();
+  return input->read_rest(bytes_max);
+}
+
 }  // namespace quorate::ctl

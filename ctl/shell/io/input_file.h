@@ -31,4 +31,7 @@ class InputFile {
   Descriptor file_;
 };
 
+// All of standard input, as by read_rest().
+Result<std::string> read_standard_input(std::size_t bytes_max);
+
 }  // namespace quorate::ctl

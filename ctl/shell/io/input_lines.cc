@@ -39,7 +39,7 @@ bool read_some(int stop, std::string& text) {
   } while (sources[0].revents == 0);
   std::array<char, 4096> buffer{};
   const ssize_t size = ::read(STDIN_FILENO, buffer.data(), buffer.size());
-  if (size <= 0) return size < 0 && errno == EINTR;
+  if (size <= 0) return size < 0 && (errno == EINTR || errno == EAGAIN);
   text.append(buffer.data(), static_cast<std::size_t>(size));
   return true;
 }

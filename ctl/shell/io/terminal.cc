@@ -1,23 +1,55 @@
 #include "ctl/shell/io/terminal.h"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <fcntl.h>
 #include <ostream>
 #include <poll.h>
+#include <span>
+#include <string_view>
+#include <sys/socket.h>
 #include <termios.h>
 #include <unistd.h>
+
+#include "common/fs/descriptor.h"
+#include "common/text/go_text.h"
 
 namespace quorate::ctl {
 namespace {
 
-// Up to `size` bytes; 0 at the end of the input or when it cannot be read.
-std::size_t read_some(char* buffer, std::size_t size) {
+// As read(2), but it waits even if another program has set O_NONBLOCK.
+ssize_t read_input(std::span<char> into) {
   for (;;) {
-    const ssize_t taken = ::read(STDIN_FILENO, buffer, size);
-    if (taken >= 0) return static_cast<std::size_t>(taken);
-    if (errno != EINTR) return 0;
+    const ssize_t size = ::read(STDIN_FILENO, into.data(), into.size());
+    if (size >= 0 || (errno != EINTR && errno != EAGAIN)) return size;
+    pollfd input{STDIN_FILENO, POLLIN, 0};
+    (void)::poll(&input, 1, -1);
   }
+}
+
+// Copies the next bytes of a file, a socket or a pipe, and leaves them there. Fails for a terminal.
+ssize_t peek_input(std::span<char> into) {
+  if (const off_t at = ::lseek(STDIN_FILENO, 0, SEEK_CUR); at >= 0) {
+    return ::pread(STDIN_FILENO, into.data(), into.size(), at);
+  }
+  const ssize_t received = ::recv(STDIN_FILENO, into.data(), into.size(), MSG_PEEK);
+  std::array<int, 2> ends{};
+  if (received >= 0 || ::pipe2(ends.data(), O_CLOEXEC) != 0) return received;
+  const Descriptor reader{ends[0]};
+  const Descriptor writer{ends[1]};
+  const ssize_t copied = ::tee(STDIN_FILENO, writer.get(), into.size(), 0);
+  return copied > 0 ? ::read(reader.get(), into.data(), into.size()) : copied;
+}
+
+// How many bytes can be read without passing the end of a line. In UTF-16, a line may end with the
+// zero byte after a line feed.
+std::size_t bytes_within_line(std::span<char> buffer) {
+  const ssize_t size = peek_input(buffer);
+  if (size <= 0 || buffer[0] == '\0') return 1;
+  const std::string_view ahead{buffer.data(), static_cast<std::size_t>(size)};
+  return std::min(ahead.find('\n'), ahead.size() - 1) + 1;
 }
 
 constexpr std::array<int, 4> kEndingSignals{SIGINT, SIGQUIT, SIGTERM, SIGHUP};
@@ -89,22 +121,16 @@ std::string trimmed(const std::string& text) {
 }
 
 std::optional<InputLine> Input::read_line(std::size_t bytes_max) {
-  char c = 0;
-  for (std::size_t size = 0; read_some(&c, 1) == 1; ++size) {
-    if (size > bytes_max) return InputLine{{}, false, "the input is too large for a request"};
-    if (auto line = cutter_.take(c)) return line;
+  std::array<char, 16384> buffer;
+  for (std::size_t taken = 0;;) {
+    const ssize_t size = read_input({buffer.data(), bytes_within_line(buffer)});
+    if (size < 0) return InputLine{{}, false, "cannot read standard input: " + go_errno(errno)};
+    if (size == 0) return cutter_.rest();
+    for (const char byte : std::string_view{buffer.data(), static_cast<std::size_t>(size)}) {
+      if (taken++ > bytes_max) return InputLine{{}, false, "the input is too large for a request"};
+      if (auto line = cutter_.take(byte)) return line;
+    }
   }
-  return cutter_.rest();
-}
-
-std::string read_all(std::size_t bytes_max) {
-  std::string all;
-  std::array<char, 65536> buffer{};
-  while (const std::size_t size = read_some(buffer.data(), buffer.size())) {
-    all.append(buffer.data(), size);
-    if (all.size() > bytes_max) break;
-  }
-  return all;
 }
 
 std::optional<std::string> Input::ask_secret(const std::string& prompt, std::ostream& out) {

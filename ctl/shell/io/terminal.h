@@ -17,7 +17,7 @@ class Input {
  public:
   // The next line, or nothing at the end of the input. Never reads past the line's end, so that the
   // next program can read the rest. A line of more than `bytes_max` bytes is cut off, and has an
-  // `error`.
+  // `error`. So has a line that cannot be read.
   std::optional<InputLine> read_line(std::size_t bytes_max = kInputBytesMax);
 
   // Prints the prompt, reads a line (without echo on a terminal), then prints a line end. Returns
@@ -27,10 +27,6 @@ class Input {
  private:
   LineCutter cutter_;
 };
-
-// Everything up to the end of standard input, with the bytes unchanged. Stops soon after
-// `bytes_max` bytes.
-std::string read_all(std::size_t bytes_max);
 
 // Without the blanks at both ends.
 [[nodiscard]] std::string trimmed(const std::string& text);

@@ -1,3 +1,4 @@
+#include "ctl/shell/io/input_file.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/v2/commands/commands.h"
 #include "ctl/v2/keys.h"
@@ -32,10 +33,11 @@ Outcome<std::string> key_of(const Request& request) {
 Outcome<std::string> value_of(const Request& request) {
   if (request.words().size() > 1) return request.words()[1];
   static constexpr std::size_t kValueBytesMax = 4 * kInputBytesMax;
-  std::string text = read_all(kValueBytesMax);
-  if (text.size() > kValueBytesMax) return marked_failure(kExitError, "value larger than 64 MiB");
-  if (text.empty()) return marked_failure(kExitError, "value required");
-  return text;
+  auto text = read_standard_input(kValueBytesMax);
+  if (!text) return marked_failure(kExitError, text.error().message);
+  if (text->size() > kValueBytesMax) return marked_failure(kExitError, "value larger than 64 MiB");
+  if (text->empty()) return marked_failure(kExitError, "value required");
+  return std::move(*text);
 }
 
 FormFields with_ttl(const Request& request, FormFields form) {

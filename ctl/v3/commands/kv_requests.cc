@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
+#include "ctl/shell/io/input_file.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/shell/text/go_number.h"
 #include "ctl/v3/client/key_range.h"
@@ -192,7 +193,9 @@ Outcome<pb::PutRequest> PutFlags::request(const std::vector<std::string>& args) 
   if (!ignore_value) {
     const bool is_given = args.size() > 1;
     if (!is_given && input_bytes_max == 0) return usage;
-    request.set_value(is_given ? args[1] : read_all(input_bytes_max));
+    auto value = is_given ? Result<std::string>{args[1]} : read_standard_input(input_bytes_max);
+    if (!value) return bad_args(value.error().message);
+    request.set_value(std::move(*value));
     if (!is_given && request.value().empty()) return usage;
     if (!is_given && request.value().size() > input_bytes_max) {
       return Failure{kExitError, too_large_text("standard input", input_bytes_max)};

@@ -379,5 +379,47 @@ class WatchTest(StoreCase):
         self.refused(128, "watch", "-i", "--resume=other")
 
 
+class StandardInputTest(StoreCase):
+    def start_reading(self, stdin, *words):
+        process = subprocess.Popen(self.command(*words), stdin=stdin, stdout=subprocess.DEVNULL)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        return process
+
+    def test_txn_reads_in_blocks_and_leaves_the_rest(self):
+        if not os.path.exists("/proc/self/io"):
+            self.skipTest("the kernel does not count reads")
+        value = "v" * 20_000
+        for encoding in ("utf-8", "utf-16"):
+            text = f"\nput k {value}\n\n\n".encode(encoding) + b"rest"
+            readers = [os.open(self.path(self.write("f", text)), os.O_RDONLY)]
+            for reader, writer in (os.pipe(), [end.detach() for end in socket.socketpair()]):
+                os.write(writer, text)
+                os.close(writer)
+                readers.append(reader)
+            for reader in readers:
+                self.addCleanup(os.close, reader)
+                self.clear()
+                txn = self.start_reading(reader, "txn")
+                os.waitid(os.P_PID, txn.pid, os.WEXITED | os.WNOWAIT)
+                counts = self.read(f"/proc/{txn.pid}/io").split()
+                self.assertLess(int(counts[counts.index(b"syscr:") + 1]), 1000)
+                self.assertEqual((self.pairs(), os.read(reader, 9)),
+                                 ({b"k": value.encode()}, b"rest"))
+
+    def test_a_pause_in_a_non_blocking_pipe_is_not_its_end(self):
+        for words, first, second in ((["put", "k"], b"a", b"b"),
+                                     (["txn"], b'mod("none") > "0"\n\n\nput k a', b"b\n")):
+            self.clear()
+            reader, writer = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
+            self.addCleanup(os.close, reader)
+            os.write(writer, first)
+            process = self.start_reading(reader, *words)
+            self.wait_for(lambda: not select.select([reader], [], [], 0)[0])
+            os.write(writer, second)
+            os.close(writer)
+            self.assertEqual((process.wait(WAIT_SECONDS), self.pairs()), (0, {b"k": b"ab"}))
+
+
 if __name__ == "__main__":
     main()

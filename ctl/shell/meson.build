@@ -7,6 +7,7 @@ ctl_shell_lib = static_library(
   'io/descriptor_stream.cc',
   'discovery.cc',
   'environment.cc',
+  'io/file_access.cc',
   'flag_set.cc',
   'text/go_literal.cc',
   'text/go_number.cc',

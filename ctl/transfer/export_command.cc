@@ -1,6 +1,5 @@
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <ostream>
 #include <unistd.h>
 #include <unordered_map>
@@ -17,6 +16,7 @@
 #include "ctl/transfer/commands.h"
 #include "ctl/transfer/entry_writer.h"
 #include "ctl/transfer/export_file.h"
+#include "ctl/transfer/old_file.h"
 #include "ctl/transfer/read/entry.h"
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client/range_reader.h"
@@ -29,14 +29,15 @@ namespace {
 
 namespace pb = etcdserverpb;
 
+constexpr const char* kUnfitKeyAdvice = "JSON and YAML can hold every key: see --format.\n";
 constexpr std::size_t kKnownLeasesMax = 100'000;
-constexpr std::size_t kInspectedBytesMax = std::size_t{64} << 10;  // of a file to be replaced
 
 struct ExportPlan {
   std::string prefix;
   std::int64_t revision = 0;  // 0 = the newest
   Format format = Format::ndjson;
   bool skips_leased = false;
+  OldFile old;
 };
 
 struct ExportCounts {
@@ -102,12 +103,13 @@ Outcome<> Exporter::take(const pb::RangeResponse& page) {
     if (is_leased && plan_.skips_leased) continue;
     const auto ttl = is_leased ? seconds_left(kv.lease()) : Result<std::int64_t>{0};
     if (!ttl) return Failure{kExitError, v3::error_text(ttl.error())};
+    if (plan_.format == Format::env && plan_.old.has_export_words) text += "export ";
     if (const Status held = writer_.append(kv.key(), kv.value(), *ttl, text); !held) {
       return Failure{kExitError,
                      fmt::format("a .{} file cannot hold the key {}: {}",
                                  plan_.format == Format::env ? "env" : "properties",
                                  quoted_name(kv.key()), held.error().message),
-                     "JSON and YAML can hold every key: see --format.\n"};
+                     kUnfitKeyAdvice};
     }
   }
   return write(text);
@@ -140,24 +142,6 @@ Outcome<> Exporter::write(std::string_view text) {
   return {};
 }
 
-// Empty unless `path` is a readable regular file.
-std::string start_of_file(const std::string& path) {
-  if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored)) return {};
-  std::string start(kInspectedBytesMax, '\0');
-  std::ifstream file{path, std::ios::binary};
-  file.read(start.data(), std::ssize(start));
-  start.resize(static_cast<std::size_t>(file.gcount()));
-  return start;
-}
-
-// `empty_bytes` is the size of a file without keys. A file of records may also hold "[]\n".
-bool has_entries(const std::string& path, Format format, std::uint64_t empty_bytes) {
-  const std::uint64_t empty_list_bytes = is_settings(format) ? 0 : 3;
-  std::error_code error;
-  const auto bytes = std::filesystem::file_size(path, error);
-  return !error && bytes > std::max(empty_bytes, empty_list_bytes);
-}
-
 Outcome<ExportCounts> export_to_file(v3::Context& context, v3::Client& client,
                                      const ExportPlan& plan, const std::string& path) {
   // Signals are caught before the unfinished file exists. A pipe needs no cleanup, and it may
@@ -168,7 +152,8 @@ Outcome<ExportCounts> export_to_file(v3::Context& context, v3::Client& client,
   }
   auto created = PartFile::create(path);
   if (!created) return Failure{kExitError, created.error().message};
-  std::optional<ExportFile> file{std::in_place, std::move(*created), compression_from_name(path)};
+  std::optional<ExportFile> file{std::in_place, std::move(*created), compression_from_name(path),
+                                 plan.old.encoding};
   const auto is_stopped = [&] { return signals && signals->has_come(); };
   client.interrupt_when(is_stopped);
   auto counts = Exporter{context, client, plan, &*file}.run();
@@ -178,14 +163,28 @@ Outcome<ExportCounts> export_to_file(v3::Context& context, v3::Client& client,
     end_by(signals->number());
   }
   if (!counts) return counts;
-  const auto size = file->end_text();
-  if (!size) return Failure{kExitError, size.error().message};
-  if (counts->keys == 0 && has_entries(path, plan.format, *size)) {
+  if (counts->keys == 0 && plan.old.content != OldFile::Content::none) {
     return Failure{kExitError, fmt::format("no keys to export below {}, so {} is unchanged. To "
                                            "export nothing, delete the file first",
                                            go_quoted(plan.prefix), path)};
   }
   if (const Status done = file->finish(); !done) return Failure{kExitError, done.error().message};
+  return counts;
+}
+
+// Sets the plan's format to the one that is written.
+Outcome<ExportCounts> export_in_format(v3::Context& context, v3::Client& client, ExportPlan& plan,
+                                       const std::string& path, FileFormat chosen) {
+  plan.format = chosen.format;
+  auto counts = export_to_file(context, client, plan, path);
+  std::error_code ignored;
+  if (!counts && counts.error().after == kUnfitKeyAdvice && chosen.may_fall_back &&
+      !std::filesystem::is_other(path, ignored)) {
+    chosen.warning = path + " holds JSON lines, because " + counts.error().text;
+    plan.format = Format::ndjson;
+    counts = export_to_file(context, client, plan, path);
+  }
+  if (counts && !chosen.warning.empty()) context.err() << "Warning: " << chosen.warning << ".\n";
   return counts;
 }
 
@@ -285,11 +284,9 @@ Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args
   const auto by_flag = output_format_from_flag(format_);
   if (!by_flag) return by_flag.error();
   const bool is_piped = PartFile::is_standard_output(path);
-  if (!*by_flag && !is_piped && is_foreign_file(path, start_of_file(path))) {
-    return bad_args("export would write JSON lines, but " + path +
-                    " seems to have another format. Give --format, or a name that ends with "
-                    ".ndjson, .json, .yaml, .properties or .env");
-  }
+  if (!is_piped) plan_.old = inspect_old_file(path);
+  const auto chosen = choose_file_format(path, *by_flag, plan_.old.content);
+  if (!chosen) return chosen.error();
   const auto client = connect(context);
   if (!client) return client.error();
   if (const auto read = time_.read_clock(**client, context.deadline()); !read) return read.error();
@@ -297,10 +294,10 @@ Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args
   if (!revision) return Failure{kExitError, revision.error().message};
   plan_.revision = *revision;
   const bool is_json = context.printer().format() == v3::OutputFormat::json;
-  const Format usual = is_piped && is_json ? Format::json : Format::ndjson;
-  plan_.format = by_flag->value_or(format_from_name(path).value_or(usual));
+  const Format usual = is_json ? Format::json : Format::ndjson;
+  if (is_piped) plan_.format = by_flag->value_or(format_from_name(path).value_or(usual));
   const auto counts = is_piped ? Exporter{context, **client, plan_, nullptr}.run()
-                               : export_to_file(context, **client, plan_, path);
+                               : export_in_format(context, **client, plan_, path, *chosen);
   if (!counts) return counts.error();
   if (args.size() == 1 && counts->keys == 0 && format_from_name(args[0])) {
     return bad_args(fmt::format(

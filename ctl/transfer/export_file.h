@@ -1,7 +1,6 @@
 // The file of an export, compressed as its name says.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string_view>
 
@@ -15,21 +14,19 @@ namespace quorate::ctl::transfer {
 class ExportFile {
  public:
   // Requires: `compression` is not Compression::other.
-  ExportFile(PartFile file, Compression compression);
+  ExportFile(PartFile file, Compression compression, Encoding encoding);
   ExportFile(const ExportFile&) = delete;
   ExportFile& operator=(const ExportFile&) = delete;
 
+  // Requires: `text` is UTF-8.
   Status append(std::string_view text);
-  // Writes the rest, and returns the size of the file.
-  Result<std::uint64_t> end_text();
-  // Gives the file its name. Requires: end_text() has succeeded.
-  Status finish() { return file_.finish(); }
+  // Writes the rest, and gives the file its name.
+  Status finish();
 
  private:
-  Status write(std::string_view bytes);
-
   PartFile file_;
-  std::uint64_t size_ = 0;
+  const Encoding encoding_;
+  bool needs_mark_;
   std::optional<pack::Gzip> gzip_;
   std::optional<pack::Compressor> zstd_;
 };

@@ -101,17 +101,42 @@ std::optional<Format> format_from_name(const std::string& path) {
   return !format && is_env ? Format::env : format;
 }
 
-bool is_foreign_file(const std::string& path, std::string_view start) {
-  if (start.starts_with(kRecordStart)) return false;  // an earlier export
+Outcome<FileFormat> choose_file_format(const std::string& path, std::optional<Format> by_flag,
+                                       OldFile::Content old) {
+  using enum OldFile::Content;
+  const std::string ending = ending_of(without_compression(path));
   const auto has_ending = [&](std::string_view endings) {
-    return endings.find(' ' + ending_of(without_compression(path)) + ' ') != std::string_view::npos;
+    return endings.find(' ' + ending + ' ') != std::string_view::npos;
   };
-  if (has_ending(" csv envrc hcl ini plist sh sql tf tfvars toml tsv xls xlsx xml ")) return true;
-  if (start.empty() || format_from_name(path) || compression_from_name(path) != Compression::none) {
-    return false;
+  const bool is_foreign =
+      has_ending(" csv envrc hcl ini plist sh sql tf tfvars toml tsv xls xlsx xml ");
+  const auto by_ending = find_format(ending);
+  // A name such as etcd.env.bak only suggests settings, so an earlier export keeps its format.
+  const auto by_name = is_foreign || old == records ? by_ending : format_from_name(path);
+  const Format format = by_flag.value_or(by_name.value_or(Format::ndjson));
+  if (is_settings(format)) return FileFormat{format, !by_flag && !by_ending && old == none};
+  if (old == other || (old == text && (is_foreign || has_ending(" cfg cnf conf ")))) {
+    if (by_flag && by_flag != by_ending) {
+      return FileFormat{format, false, path + " had another format, and now holds records"};
+    }
+    if (by_ending) {
+      return bad_args(
+          "export would write a list of records, but " + path +
+          " holds other data, such as settings. Name another file, or delete this one first");
+    }
+    return bad_args("export would write JSON lines, but " + path +
+                    " seems to have another format. Give --format, or a name that ends with "
+                    ".ndjson, .json, .yaml, .properties or .env");
   }
+  const bool misleads = is_foreign ? old == none : by_name != format_from_name(path);
+  if (by_flag || !misleads) return FileFormat{format};
+  return FileFormat{format, false,
+                    path + " holds JSON lines, despite its name. --format chooses the format"};
+}
+
+bool begins_with_settings(std::string_view start) {
   const std::string_view line = take_line(start);
-  return has_ending(" cfg cnf conf ") || is_ini_section(line) || is_setting(line);
+  return is_ini_section(line) || is_setting(line);
 }
 
 std::optional<Format> format_from_content(std::string_view start, std::optional<Format> by_name) {

@@ -29,9 +29,35 @@ enum class Compression : std::uint8_t { none, gzip, zstd, other };
 
 // By the ending of the name before that of a compression. Empty for an unknown ending.
 [[nodiscard]] std::optional<Format> format_from_name(const std::string& path);
-// True if JSON lines do not belong in the file: its name promises a format such as TOML, or it
-// holds settings now. `start` is the beginning of the file, and empty if there is none.
-[[nodiscard]] bool is_foreign_file(const std::string& path, std::string_view start);
+
+// A file in UTF-16 begins with a byte-order mark.
+enum class Encoding : std::uint8_t { utf8, utf8_with_mark, utf16_little, utf16_big };
+
+// The file that an export would replace.
+struct OldFile {
+  enum class Content : std::uint8_t {
+    none,
+    records,  // an earlier export
+    text,     // without a known structure
+    other,    // settings, or other data of another program
+  };
+  Content content = Content::none;
+  Encoding encoding = Encoding::utf8;
+  bool has_export_words = false;  // export NAME=VALUE
+};
+
+struct FileFormat {
+  Format format = Format::ndjson;
+  bool may_fall_back = false;  // on JSON lines, if the format cannot hold a key
+  std::string warning{};
+};
+
+// Fails if records would replace another program's file, unless --format overrides the name.
+Outcome<FileFormat> choose_file_format(const std::string& path, std::optional<Format> by_flag,
+                                       OldFile::Content old);
+
+// True if the first line, apart from comments, is NAME=VALUE or the header of an INI section.
+[[nodiscard]] bool begins_with_settings(std::string_view start);
 
 // `start` is the text from its first character that is not a blank. Empty if neither the name nor
 // the start tells the format.

@@ -13,6 +13,7 @@ ctl_transfer_lib = static_library(
   'format.cc',
   'import_command.cc',
   'read/json_reader.cc',
+  'old_file.cc',
   'problems.cc',
   'records.cc',
   'read/settings_reader.cc',

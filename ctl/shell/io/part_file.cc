@@ -7,12 +7,14 @@
 #include <fcntl.h>
 #include <filesystem>
 #include <sys/file.h>
+#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
+#include "ctl/shell/io/file_access.h"
 
 namespace quorate::ctl {
 namespace {
@@ -65,6 +67,24 @@ void remove_abandoned_parts(const std::filesystem::path& path) {
   }
 }
 
+// The file that a symbolic link names, even if that does not exist yet.
+std::string link_target(std::filesystem::path path) {
+  constexpr int kLinksMax = 40;
+  for (int links = 0; links < kLinksMax; ++links) {
+    std::error_code error;
+    const auto target = std::filesystem::read_symlink(path, error);
+    struct stat link {};
+    if (error || ::lstat(path.c_str(), &link) != 0) break;
+    if (may_be_planted(path, link) && !std::filesystem::exists(path, error)) break;
+    path = path.parent_path() / target;
+  }
+  return path;
+}
+
+void warn_of_file(const std::string& path, std::string_view text) {
+  (void)write_all(STDERR_FILENO, fmt::format("Warning: {} {}.\n", path, text));
+}
+
 Error unopened(const std::string& name) {
   return {Code::unknown, fmt::format("could not open {0} (open {0}: {1})", name, go_errno(errno))};
 }
@@ -107,11 +127,7 @@ Result<PartFile> PartFile::create(const std::string& name) {
     if (!descriptor.is_open()) return unopened(name);
     return PartFile{name, name, std::move(descriptor)};
   }
-  // A symbolic link is kept, and its target is replaced.
-  std::error_code ignored;
-  const auto target = std::filesystem::canonical(name, ignored);
-  const bool is_link = !target.empty() && std::filesystem::is_symlink(name, ignored);
-  const std::string path = is_link ? target.string() : name;
+  const std::string path = link_target(name);
   remove_abandoned_parts(path);
   std::string part = fmt::format("{}{}{}", path, kRandomPlace, kPartEnding);
   Descriptor descriptor{::mkostemps(part.data(), kPartEnding.size(), O_CLOEXEC)};
@@ -163,13 +179,52 @@ Status PartFile::finish() {
   if (syncing_.valid()) {
     if (const Status synced = syncing_.get(); !synced) return synced;
   }
+  return replace();
+}
+
+// A file with other hard links is not overwritten, because they may be older backups (`cp -al`).
+Status PartFile::replace() {
+  struct stat old {};
+  const bool exists = ::lstat(path_.c_str(), &old) == 0 && S_ISREG(old.st_mode);
+  const bool is_trusted = exists && !may_be_planted(path_, old);
+  const bool keeps_access = !exists || (is_trusted && copy_access(path_, old, file_.get()));
   if (::fsync(file_.get()) != 0) return failed("sync " + part_);
+  const bool may_overwrite = is_trusted && old.st_nlink <= 1 && ::access(path_.c_str(), W_OK) == 0;
+  if (!keeps_access && may_overwrite) return copy_in_place();
   if (::rename(part_.c_str(), path_.c_str()) != 0) {
+    if (errno == EBUSY && may_overwrite) return copy_in_place();
     return Error{Code::unknown, fmt::format("could not rename {} to {} (rename {} {}: {})", part_,
                                             path_, part_, path_, go_errno(errno))};
   }
   file_.close();
+  if (!keeps_access) {
+    warn_of_file(path_, fmt::format("had the owner {}:{} and the mode {:o}, and its access rights "
+                                    "were not all kept. Check that its users can still read it",
+                                    old.st_uid, old.st_gid, old.st_mode & ACCESSPERMS));
+  }
+  if (old.st_nlink > 1) warn_of_file(path_, "had other hard links, which keep the old content");
   return sync_folder_of(path_);
+}
+
+Status PartFile::copy_in_place() {
+  const Descriptor target = Descriptor::open(path_, O_WRONLY | O_NOFOLLOW);
+  if (!target.is_open()) return unopened(path_);
+  if (::lockf(target.get(), F_LOCK, 0) != 0) return failed("lock " + path_);
+  const auto size = static_cast<off_t>(size_);
+  const bool is_reserved = ::fallocate(target.get(), FALLOC_FL_KEEP_SIZE, 0, size) == 0;
+  if (!is_reserved && (errno == ENOSPC || errno == EDQUOT)) return failed("write " + path_);
+  if (Status synced = sync_folder_of(part_); !synced) return synced;
+  const Descriptor source = std::move(file_);  // from here on, a failure leaves the part file
+  off_t copied = 0;
+  while (copied < size) {
+    if (::sendfile(target.get(), source.get(), &copied, kStretchBytes) <= 0) break;
+  }
+  if (copied < size || ::ftruncate(target.get(), size) != 0 || ::fsync(target.get()) != 0) {
+    return Error{Code::unknown, fmt::format("write {}: {}. The complete file is {}", path_,
+                                            go_errno(errno), part_)};
+  }
+  ::unlink(part_.c_str());
+  return {};
 }
 
 }  // namespace quorate::ctl

@@ -1,6 +1,10 @@
 // A file that appears whole or not at all. It is written as PATH.XXXXXX.quorate.part, with a
 // different name for each writer, and renamed when all of it is on disk. A device, a pipe and
 // standard output are written to directly: a rename would replace /dev/null with a file.
+//
+// The file gets the access rights of the one that it replaces. If this user cannot give it those,
+// or the old file is a mount point, the complete part file is copied into the old file instead.
+// That is not atomic: after a crash, the part file has the data.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +22,7 @@ namespace quorate::ctl {
 class PartFile {
  public:
   // "-" is standard output. Deletes the part files that killed writers left for this name. Only the
-  // owner can read the file. Error: "could not open F.part (open F.part: permission denied)".
+  // owner can read a new file. Error: "could not open F.part (open F.part: permission denied)".
   static Result<PartFile> create(const std::string& name);
   ~PartFile();
   PartFile(PartFile&&) noexcept = default;
@@ -31,7 +35,8 @@ class PartFile {
   [[nodiscard]] bool is_renamed() const { return part_ != path_; }
 
   Status append(std::string_view bytes);
-  Status finish();  // syncs the file and renames it
+  // Syncs the file and renames it. Warns on standard error if users of the old file lose it.
+  Status finish();
 
  private:
   PartFile(std::string path, std::string part, Descriptor file)
@@ -39,6 +44,8 @@ class PartFile {
   static Result<PartFile> open_standard_output();
   Status finish_stream();
   Status sync_behind();
+  Status replace();
+  Status copy_in_place();
 
   std::string path_;
   std::string part_;  // the name being written; equals `path_` unless that is a regular file

@@ -13,17 +13,16 @@ namespace quorate::ctl::transfer {
 namespace {
 
 constexpr std::size_t kCharacterBytesMax = 4;
-constexpr std::size_t kPeekBytes = 8;
 constexpr char32_t kByteOrderMark = 0xfeff;
 constexpr std::size_t kUncheckedTokenBytes = std::size_t{16} << 20;
 constexpr std::size_t kTextBytesPerValueByte = 8;  // more than an escape such as \u0000 takes
 
 }  // namespace
 
-std::string_view TextSource::peek() {
+std::string_view TextSource::peek(std::size_t bytes) {
   for (std::size_t first = 0;; refill()) {
     first = std::min(text_.find_first_not_of(" \t\n", first), text_.size());
-    if (is_decoded_ || text_.size() - first >= kPeekBytes) {
+    if (is_decoded_ || text_.size() - first >= bytes) {
       return std::string_view{text_}.substr(first);
     }
   }

@@ -22,8 +22,9 @@ class TextSource final : public std::streambuf {
   // `file` must outlive the source.
   TextSource(InputFile& file, CheckSize fits) : file_{file}, fits_{std::move(fits)} {}
 
-  // At least some characters after the first blanks. Requires: nothing has been taken yet.
-  [[nodiscard]] std::string_view peek();
+  // At least `bytes` after the first blanks, if there are so many. Requires: nothing has been taken
+  // yet.
+  [[nodiscard]] std::string_view peek(std::size_t bytes = 8);
 
   // A parser holds a whole token in memory, and calls this after each one. The stream ends within
   // a token that is too long for any value that the server takes.

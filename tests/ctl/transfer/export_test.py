@@ -8,7 +8,9 @@ import pty
 import random
 import resource
 import signal
+import struct
 import subprocess
+import unittest
 
 import yaml
 
@@ -187,6 +189,39 @@ class ExportTest(StoreCase):
         for name in ("new.conf", "new.conf", self.write("old.csv", record.replace(b"1", b"0"))):
             self.ctl("export", "s/", name)
             self.assertEqual(self.read(name), record)
+
+    def test_records_replace_no_file_of_another_program(self):
+        self.store({b"s/a": b"1"})
+        for name, content in (
+                ("values.yaml", b"# c\n" * 500 + b"web:\n  port: 80\n"), ("flat.yml", b"key: 1\n"),
+                ("list.yaml", b"- name: a\n"), ("app.json", b'{"keycloak":{"port":1}}'),
+                ("windows.json", '{"a": 1}'.encode("utf-16")), ("config", b"a:\n  b: 1\n"),
+                ("f.yaml.gz", gzip.compress(b"a: 1\n")), ("backup.db", bytes(range(256)))):
+            self.assertIn(name, self.refused(128, "export", "s/", self.write(name, content)))
+            self.assertEqual(self.read(name), content)
+        self.refused(128, "export", "s/", "values.yaml", "--format=yaml")
+        self.assertIn(b"now holds records",
+                      self.run_ctl("export", "s/", "config", "--format=yaml").stderr)
+        for name in ("lines.jsonl", "list.json", "list.yaml"):
+            for content in (TYPED[name], "[]\n", "\n"):
+                self.ctl("export", "s/", self.write(name, content))
+
+    def test_a_name_that_suggests_another_format_gets_json_lines_and_a_warning(self):
+        self.store({b"a": b"1", b"db/host": b"2"})
+        for name in ("etcd.env.bak", "etcd.env.bak", "keys.csv", self.write("empty.sql", "")):
+            done = self.run_ctl("export", "", name)
+            self.assertEqual((done.returncode, b"holds JSON lines" in done.stderr), (0, True))
+            self.assertEqual([r["key"] for r in PARSERS["ndjson"](self.read(name))],
+                             ["a", "db/host"])
+            self.assertIn("2 unchanged", self.ctl("import", name))
+        self.refused(1, "export", "", self.write(".env.local", "A=1"))
+        self.assertEqual(self.read(".env.local"), b"A=1")
+
+    def test_a_replaced_file_keeps_its_encoding_and_its_export_words(self):
+        self.store({b"A": "é😀".encode()})
+        for encoding in ("utf-8", "utf-16-le", "utf-16-be"):
+            self.ctl("export", "", self.write(".env", "\ufeffexport A=1\n".encode(encoding)))
+            self.assertEqual(self.read(".env"), "\ufeffexport A='é😀'\n".encode(encoding))
 
     def test_a_name_that_ends_with_gz_or_zst_compresses(self):
         pairs = {**PAIRS, b"noise": random.Random(options.seed).randbytes(400_000)}
@@ -393,6 +428,69 @@ class ExportTest(StoreCase):
         self.ctl("import", stdin=text, env={"TMPDIR": self.directory})
         self.assertTrue(self.pairs() == pairs)
         self.assertEqual(os.listdir(self.directory), [])
+
+
+@unittest.skipUnless(os.geteuid() == 0, "only root can give files to other users")
+class ReplacedFileTest(StoreCase):
+    def setUp(self):
+        super().setUp()
+        self.store({b"A": b"1"})
+        self.file = self.path(self.write("f.env", "OLD=old\n"))
+        os.chown(self.file, 1234, 5678)
+        os.chmod(self.file, 0o640)
+
+    def access(self):
+        found = os.stat(self.file)
+        return (found.st_uid, found.st_gid, found.st_mode,
+                {name: os.getxattr(self.file, name) for name in os.listxattr(self.file)})
+
+    def check_export_under(self, *wrapper):
+        if subprocess.run([*wrapper, "true"], cwd=self.directory, check=False).returncode != 0:
+            self.skipTest(f"{wrapper[0]} is not permitted")
+        before = self.access()
+        subprocess.run([*wrapper, *self.command("export", "", "f.env")], cwd=self.directory,
+                       stdout=subprocess.DEVNULL, check=True, timeout=WAIT_SECONDS)
+        self.assertEqual((self.read("f.env"), self.access(), os.listdir(self.directory)),
+                         (b"A=1\n", before, ["f.env"]))
+
+    def test_each_command_keeps_the_owner_the_group_and_the_mode(self):
+        before = self.access()
+        for words in (["export", ""], ["snapshot", "save"], ["status", "--report"]):
+            self.run_ctl(*words, self.write("f.env", ""))
+            self.assertEqual((self.access(), self.read("f.env") != b""), (before, True), words)
+        self.start("watch", "A", "--resume", self.write("f.env", ""))
+        self.wait_for(lambda: self.read("f.env"))
+        self.assertEqual(self.access(), before)
+
+    def test_the_acl_is_that_of_the_old_file(self):
+        # user::rw-, user:99:r--, group::---, mask::r--, other::---
+        entries = ((1, 6, -1), (2, 4, 99), (4, 0, -1), (16, 4, -1), (32, 0, -1))
+        acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *each) for each in entries)
+        for path, kind in ((self.directory, "default"), (self.file, "access")):
+            try:
+                os.setxattr(path, "system.posix_acl_" + kind, acl)
+            except OSError:
+                self.skipTest("the file system has no ACLs")
+            self.check_export_under("env")
+
+    def test_a_mounted_file_is_overwritten(self):
+        self.check_export_under("unshare", "-m", "sh", "-c", 'mount --bind f.env f.env && "$@"', "")
+
+    def test_a_writer_that_cannot_set_the_owner_overwrites(self):
+        self.check_export_under("setpriv", "--bounding-set=-chown", "--inh-caps=-chown")
+
+    def test_a_symbolic_link_stays_and_a_hard_link_gets_a_warning(self):
+        os.symlink("new.env", self.path("link.env"))
+        self.ctl("export", "", "link.env")
+        self.assertEqual(self.read("new.env"), b"A=1\n")
+        os.link(self.file, self.path("yesterday"))
+        self.assertIn(b"hard links", self.run_ctl("export", "", "f.env").stderr)
+        self.assertEqual((self.read("f.env"), self.read("yesterday")), (b"A=1\n", b"OLD=old\n"))
+
+    def test_another_users_file_in_a_shared_directory_passes_on_no_rights(self):
+        os.chmod(self.directory, 0o1777)
+        self.assertIn(b"not all kept", self.run_ctl("export", "", "f.env").stderr)
+        self.assertEqual(self.access()[:3], (0, os.getegid(), 0o100600))
 
 
 class SmallLimitsTest(StoreCase):

@@ -1,6 +1,7 @@
 #include "ctl/browse/browse_command.h"
 
 #include <algorithm>
+#include <cctype>
 #include <ostream>
 #include <unistd.h>
 
@@ -14,6 +15,17 @@ Outcome<std::unique_ptr<v3::Client>> connect_for_pages(v3::Context& context,
     config->receive_bytes_max = std::max(response_bytes_max, 2 * config->send_bytes_max);
   }
   return v3::Client::make(context.loop(), *config, context.err());
+}
+
+bool is_neighbour(const std::string& prefix, const std::string& key) {
+  return !prefix.empty() && std::ispunct(static_cast<unsigned char>(prefix.back())) == 0 &&
+         key.size() > prefix.size() && key[prefix.size()] != '/' && is_text(prefix);
+}
+
+void Run::warn_of_neighbour(const std::string& prefix, const std::string& key) const {
+  context.err() << "Warning: the prefix " << style.key(prefix) << " also covers keys such as "
+                << style.key(key) << ". For the folder alone, use " << style.key(prefix + '/')
+                << ".\n";
 }
 
 void Run::hint(const std::string& text) const {

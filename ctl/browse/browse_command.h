@@ -16,6 +16,10 @@ inline constexpr std::size_t kResponseBytesMax = std::size_t{32} << 20;
 Outcome<std::unique_ptr<v3::Client>> connect_for_pages(
     v3::Context& context, std::size_t response_bytes_max = kResponseBytesMax);
 
+// True if `prefix` ends with a word, and `key` is not in the folder of that name: "app" and
+// "apple/port". Requires: the key begins with the prefix.
+[[nodiscard]] bool is_neighbour(const std::string& prefix, const std::string& key);
+
 // All that one run of a command works with.
 struct Run {
   v3::Context& context;
@@ -28,6 +32,7 @@ struct Run {
   void hint(const std::string& text) const;
   // Says on standard error that a list of changes is not complete.
   void warn_of_compaction() const;
+  void warn_of_neighbour(const std::string& prefix, const std::string& key) const;
   // A command line of this program for a message: "quoratectl WORDS".
   [[nodiscard]] std::string command(const std::string& words) const;
   // The revision that the flag names, or `otherwise` without the flag.

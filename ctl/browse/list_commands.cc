@@ -1,5 +1,4 @@
 // `ls` and `tree`
-#include <algorithm>
 #include <functional>
 #include <limits>
 #include <ostream>
@@ -17,6 +16,7 @@
 #include "ctl/shell/text/quoting.h"
 #include "ctl/shell/text/text.h"
 #include "ctl/v3/client/http_get.h"
+#include "ctl/v3/client/readable_range.h"
 
 namespace quorate::ctl::browse {
 namespace {
@@ -102,15 +102,6 @@ class EntryPrinter {
   std::int64_t keys_ = 0;
 };
 
-// False also if the user may not read the prefix.
-Result<bool> has_keys(View& view, const std::string& prefix) {
-  Cursor cursor{view, prefix, Content::names};
-  const auto first = cursor.peek();
-  if (first) return *first != nullptr;
-  if (first.error().code == Code::permission_denied) return false;
-  return first.error();
-}
-
 // True if the user has typed "app" and there is a folder "app/". The read has a view of its own:
 // Quorate skips folders fastest at the newest revision, so the listing must not begin at this one.
 Result<bool> names_folder(View view, const std::string& typed) {
@@ -142,15 +133,6 @@ Status print_walk(View& view, const Selection& selection, Content content, Entry
   }
 }
 
-std::string connected_endpoint(const v3::Client& client) {
-  const auto errors = client.channel().connection_errors();
-  for (const std::string& endpoint : client.config().endpoints) {
-    if (std::ranges::count(errors, endpoint, &grpc::Channel::CallError::endpoint) == 0)
-      return endpoint;
-  }
-  return client.config().endpoints.front();
-}
-
 // True if `ls PATH` of v2 would list something. False also if v2 is off or does not tell.
 bool has_v2_keys(const Run& run, const std::string& path) {
   // Of v3's users, v2 knows only root. Another user's probe would be a denial in the audit log.
@@ -158,7 +140,7 @@ bool has_v2_keys(const Run& run, const std::string& path) {
   const std::string user = flags.user.substr(0, flags.user.find(':'));
   if (!flags.auth_jwt_token.empty() || (!user.empty() && user != "root")) return false;
   const v3::ClientConfig& config = run.store.client().config();
-  const std::string endpoint = connected_endpoint(run.store.client());
+  const std::string endpoint = v3::connected_endpoint(run.store.client());
   http::Headers headers;
   if (auto login = config.login.basic_authorization(endpoint)) {
     headers.push_back({"Authorization", std::move(*login)});
@@ -229,6 +211,8 @@ class ListCommand : public BrowseCommand {
                                run.command("--v2 ls " + shell_word(typed.empty() ? "/" : typed)))};
     }
     printer.end(view.revision);
+    v3::warn_of_hidden_keys(run.store.client(), pattern.prefix(), run.store.deadline(),
+                            run.context.err());
     if (printer.is_empty()) run.hint(why_empty(run, view, typed));
     return {};
   }

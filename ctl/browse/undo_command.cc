@@ -50,8 +50,10 @@ class Undoing {
     View now{run_.store, newest_};
     Cursor before{then, scope};
     Cursor after{now, scope};
-    const auto keys =
-        compare(before, after, progress_, [&](const Difference& each) { return plan_step(each); });
+    const auto keys = compare(before, after, progress_, [&](const Difference& each) {
+      if (neighbour_.empty() && is_neighbour(scope.prefix, each.key())) neighbour_ = each.key();
+      return plan_step(each);
+    });
     progress_.clear();
     if (!keys) return Error{keys.error().code, keys.error().message + kNothingChanged};
     if (*keys == 0 && !scope.prefix.empty()) {
@@ -61,7 +63,10 @@ class Undoing {
     }
     if (has_words_) print_sum();
     if (options_.time || writes() + skips_ == 0) note_included_change(scope);
-    Status done = options_.is_dry_run || writes() == 0 ? Status{} : confirm_and_write();
+    if (!neighbour_.empty()) run_.warn_of_neighbour(scope.prefix, neighbour_);
+    Status done = run_.store.check_quota(growth_);
+    if (!done) done = Error{done.error().code, done.error().message + kNothingChanged};
+    if (done && !options_.is_dry_run && writes() > 0) done = confirm_and_write();
     if (run_.style.is_json) end_json();
     if (!done || options_.is_dry_run || (done_ == writes() && skips_ == 0)) return done;
     return Error{Code::aborted,
@@ -116,6 +121,7 @@ class Undoing {
     const std::int64_t mod_revision = present == nullptr ? 0 : present->mod_revision;
     if (old == nullptr) {
       show_step("delete", key, present->lease == 0 ? "" : "it has a lease", deletions_);
+      growth_.add_deletion(key.size());
       return options_.is_dry_run ? Status{} : plan_.add_deletion(key, mod_revision);
     }
     std::int64_t lease = old->lease;
@@ -135,6 +141,7 @@ class Undoing {
     } else {
       show_step("change", key, note, changes_);
     }
+    growth_.add_put(key.size() + old->value.size());
     if (options_.is_dry_run) return {};
     const bool keeps_lease = lease != 0 && present != nullptr && present->lease == lease;
     return plan_.add_put(key, mod_revision, old->value,
@@ -239,6 +246,8 @@ class Undoing {
   JsonList json_;
   ProgressLine progress_;
   Plan plan_;
+  v3::Growth growth_;
+  std::string neighbour_;  // the first one
   std::int64_t creations_ = 0;
   std::int64_t changes_ = 0;
   std::int64_t deletions_ = 0;

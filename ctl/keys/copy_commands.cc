@@ -11,6 +11,7 @@
 #include "ctl/keys/commands.h"
 #include "ctl/keys/copy_plan.h"
 #include "ctl/keys/read_progress.h"
+#include "ctl/shell/text/quoting.h"
 #include "ctl/v3/client/write_leases.h"
 
 namespace quorate::ctl::keys {
@@ -68,6 +69,7 @@ class Copying {
   void name_later(const std::string& key);
   [[nodiscard]] std::string named_keys(std::int64_t count) const;
   Status check_plan();
+  std::string prefix_advice();
   Status check_largest();
   Result<StepResult> write_at_once();
   Status write_in_steps();
@@ -84,6 +86,7 @@ class Copying {
   const bool is_out_seen_ = is_terminal(STDOUT_FILENO);
   std::optional<CopyPlan> plan_;    // the latest one
   std::vector<std::string> named_;  // some of the keys that an error will be about
+  bool has_neighbour_ = false;
   std::int64_t done_ = 0;
   std::int64_t expired_ = 0;  // of a copy
   std::int64_t changed_ = 0;  // of a copy: the destinations that others have written first
@@ -95,6 +98,11 @@ Status Copying::read_plan(std::int64_t overwritable_revision) {
   named_.clear();
   Status read =
       plan_->read(overwritable_revision, progress_, [&](const std::string& key, CopyAction action) {
+        if (!has_neighbour_ && browse::is_neighbour(options_.from, key)) {
+          has_neighbour_ = true;
+          progress_.clear();
+          run_.warn_of_neighbour(options_.from, key);
+        }
         if (options_.is_dry_run) list(key, action);
         if (action == CopyAction::conflict) {
           name_later(options_.destination_of(key));
@@ -137,15 +145,28 @@ Status Copying::check_plan() {
                  fmt::format("the destination already has {}. --overwrite replaces existing keys",
                              named_keys(counts.conflicts))};
   }
-  if (counts.keys() > 0) return {};
+  // This comes before fits_server(), whose request counts against the quota too.
+  if (counts.keys() > 0) return run_.store.check_quota(plan_->growth());
   const std::string from = go_quoted(options_.from);
   if (options_.is_prefix) return Error{Code::not_found, "no key begins with " + from};
+  return Error{Code::not_found, "no key is named " + from + prefix_advice()};
+}
+
+std::string Copying::prefix_advice() {
   browse::View view{run_.store};
-  browse::Cursor below{view, options_.from, browse::Content::names};
-  const auto first = below.peek();
-  const bool is_prefix = first && *first != nullptr;
-  return Error{Code::not_found,
-               "no key is named " + from + (is_prefix ? ". For a prefix, add --prefix" : "")};
+  const auto has_keys = [&](const std::string& prefix) {
+    const auto found = browse::has_keys(view, prefix);
+    return found && *found;
+  };
+  const auto folder = [](const std::string& name) {
+    return name.ends_with('/') ? name : name + '/';
+  };
+  if (has_keys(folder(options_.from))) {
+    return fmt::format(". For the folder, add --prefix, as in `{} --prefix {} {}`",
+                       options_.is_move ? "mv" : "cp", shell_word(folder(options_.from)),
+                       shell_word(folder(options_.to)));
+  }
+  return has_keys(options_.from) ? ". For all keys that begin with it, add --prefix" : "";
 }
 
 // A plain put takes a slightly larger value than a transaction, but could replace another's write.

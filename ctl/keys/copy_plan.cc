@@ -75,6 +75,8 @@ Status CopyPlan::add_step(const browse::Entry& source, const std::string& to,
   put.set_value(source.value);
   put.set_lease(source.lease);
   if (options_.is_move) step.add_success()->mutable_request_delete_range()->set_key(source.key);
+  growth_.add_put(to.size() + source.value.size());
+  if (options_.is_move) growth_.add_deletion(source.key.size());
   const std::size_t bytes = step.ByteSizeLong();
   if (bytes > largest_bytes_) {
     largest_ = step;

@@ -61,6 +61,7 @@ class CopyPlan {
   Status read(std::int64_t overwritable_revision, ProgressLine& progress, Visit visit);
 
   [[nodiscard]] const CopyCounts& counts() const { return counts_; }
+  [[nodiscard]] const v3::Growth& growth() const { return growth_; }
   [[nodiscard]] std::int64_t revision() const { return view_.revision; }
 
   // ---- These require at least one write
@@ -83,6 +84,7 @@ class CopyPlan {
   browse::View view_;
   browse::Plan steps_;
   CopyCounts counts_;
+  v3::Growth growth_;
   std::optional<pb::TxnRequest> whole_{std::in_place};  // all steps, as long as they are few
   std::size_t whole_bytes_ = 0;
   const std::size_t whole_bytes_max_;

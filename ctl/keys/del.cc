@@ -85,8 +85,7 @@ Outcome<std::int64_t> DeletionPreview::print_matches(v3::Client& client) {
     if (is_terminal(STDOUT_FILENO)) matches.progress().clear();
     for (const mvccpb::KeyValue& kv : (*page)->kvs()) print(kv);
   }
-  matches.progress().clear();
-  if (!is_json_) matches.hint_at_folders();
+  matches.report_omissions();
   return matches.revision();
 }
 
@@ -161,7 +160,7 @@ Outcome<std::int64_t> MatchDeletion::run() {
                                response_.deleted(), browse::counted(planned_, "key"))};
   }
   if (!printed) return printed.error();
-  matches_.hint_at_folders();
+  matches_.report_omissions();
   return response_.deleted();
 }
 

@@ -38,6 +38,7 @@ class MatchReading {
     pb::RangeResponse response;
     *response.mutable_header() = *header;
     response.set_count(count_);
+    matches_.report_omissions();
     return response;
   }
 
@@ -60,7 +61,7 @@ class MatchReading {
     last.set_more(count_ > printed);
     last.set_count(count_);
     if (const auto done = print_page(last, PageOutput::Last::yes); !done) return done.error();
-    matches_.hint_at_folders();
+    matches_.report_omissions();
     return last;
   }
 

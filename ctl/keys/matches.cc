@@ -10,6 +10,7 @@
 #include "ctl/browse/text/shown.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/text/quoting.h"
+#include "ctl/v3/client/readable_range.h"
 
 namespace quorate::ctl::keys {
 namespace {
@@ -128,7 +129,19 @@ Result<pb::ResponseHeader> Matches::header() {
   return header;
 }
 
-void Matches::hint_at_folders() {
+void Matches::report_omissions() {
+  line_.clear();
+  if (!has_wildcard(text_) && !text_.ends_with('/')) {
+    browse::Cursor longer{view_, text_, browse::Content::names};
+    longer.skip_to(text_ + '\0');
+    if (const auto first = longer.peek(); !first || *first == nullptr) return;
+    context_.err() << fmt::format(
+        "Warning: the pattern has no * or ?, so it selects only the key {}, and not the other keys "
+        "that ls lists.\n",
+        browse::Style{}.key(text_));
+    return;
+  }
+  v3::warn_of_hidden_keys(store_.client(), pattern_.prefix(), store_.deadline(), context_.err());
   if (folders_ == 0 || !wants_hints()) return;
   context_.err() << fmt::format("The pattern also matches {}. For the keys in there, use {}\n",
                                 browse::counted(folders_, "folder"),

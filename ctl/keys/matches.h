@@ -33,8 +33,8 @@ class Matches {
 
   // The header for a response with these keys. Requires: reading has begun.
   Result<pb::ResponseHeader> header();
-  // Tells a person at a terminal that folders have matched too.
-  void hint_at_folders();
+  // Says on standard error which keys the user may have expected too. Call it at the end.
+  void report_omissions();
 
   [[nodiscard]] std::int64_t revision() const { return view_.revision; }
   [[nodiscard]] browse::Store& store() { return store_; }

@@ -75,6 +75,7 @@ Outcome<> V2ToV3::run(v3::Context& context, const std::vector<std::string>& args
   if (!tree) return tree.error();
   const std::vector<FlatKey> keys = flatten(*std::move(tree));
   Writer writer{**client, prefix_, [&context] { return context.deadline(); }};
+  if (auto fits = writer.check_quota(keys, context.flags().command_timeout); !fits) return fits;
   TransferProgress progress{"copying", Unit::keys, context.err()};
   for (std::size_t done = 0; done < keys.size();) {
     const std::size_t count = Writer::batch_size(keys, done);

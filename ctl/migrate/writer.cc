@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "ctl/v3/client/error_text.h"
+#include "ctl/v3/client/quota.h"
 
 namespace quorate::ctl::migrate {
 namespace {
@@ -41,23 +42,52 @@ std::size_t Writer::batch_size(const std::vector<FlatKey>& keys, std::size_t fro
   return count;
 }
 
-Outcome<> Writer::write(const FlatKey* first, std::size_t count) {
+Outcome<std::vector<const FlatKey*>> Writer::outdated(const FlatKey* first, std::size_t count) {
   pb::TxnRequest reads;
   for (std::size_t i = 0; i < count; ++i) {
     reads.add_success()->mutable_request_range()->set_key(prefix_ + first[i].name);
   }
   const auto found = call(client_, rpc::kTxn, reads, deadline_());
   if (!found) return found.error();
+  std::vector<const FlatKey*> keys;
+  for (std::size_t i = 0; i < count; ++i) {
+    const pb::RangeResponse& stored = found->responses(static_cast<int>(i)).response_range();
+    if (!is_there(stored, first[i])) keys.push_back(&first[i]);
+  }
+  return keys;
+}
+
+Outcome<> Writer::check_quota(const std::vector<FlatKey>& keys, std::chrono::nanoseconds timeout) {
+  v3::Growth growth;
+  const auto add = [&](const FlatKey& key) {
+    growth.add_put(prefix_.size() + key.name.size() + key.value.size());
+  };
+  std::ranges::for_each(keys, add);
+  Status fits = v3::check_quota(client_, growth, timeout);
+  if (!fits && fits.error().code == Code::failed_precondition) {  // but some may be there already
+    growth = {};
+    for (std::size_t done = 0; done < keys.size(); done += batch_size(keys, done)) {
+      const auto batch = outdated(&keys[done], batch_size(keys, done));
+      if (!batch) return batch.error();
+      for (const FlatKey* key : *batch) add(*key);
+    }
+    fits = v3::check_quota(client_, growth, timeout);
+  }
+  if (!fits) return Failure{kExitError, fits.error().message};
+  return {};
+}
+
+Outcome<> Writer::write(const FlatKey* first, std::size_t count) {
+  const auto keys = outdated(first, count);
+  if (!keys) return keys.error();
   leases_.clear();
   pb::TxnRequest writes;
-  for (std::size_t i = 0; i < count; ++i) {
-    const FlatKey& key = first[i];
-    if (is_there(found->responses(static_cast<int>(i)).response_range(), key)) continue;
+  for (const FlatKey* key : *keys) {
     pb::PutRequest* put = writes.add_success()->mutable_request_put();
-    put->set_key(prefix_ + key.name);
-    put->set_value(key.value);
-    if (key.ttl == 0) continue;
-    const auto lease = lease_for(key.ttl);
+    put->set_key(prefix_ + key->name);
+    put->set_value(key->value);
+    if (key->ttl == 0) continue;
+    const auto lease = lease_for(key->ttl);
     if (!lease) return lease.error();
     put->set_lease(*lease);
   }

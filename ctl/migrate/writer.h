@@ -22,6 +22,8 @@ class Writer {
 
   // The number of keys, starting at `from`, to pass to write(): as many as fit in a transaction.
   [[nodiscard]] static std::size_t batch_size(const std::vector<FlatKey>& keys, std::size_t from);
+  // Fails if the quota has no space for the keys that write() would put.
+  Outcome<> check_quota(const std::vector<FlatKey>& keys, std::chrono::nanoseconds timeout);
   // Keys that expire are always written again, with a lease for the time they have left.
   Outcome<> write(const FlatKey* first, std::size_t count);
 
@@ -29,6 +31,7 @@ class Writer {
   [[nodiscard]] std::uint64_t unchanged() const { return unchanged_; }
 
  private:
+  Outcome<std::vector<const FlatKey*>> outdated(const FlatKey* first, std::size_t count);
   Outcome<std::int64_t> lease_for(std::int64_t ttl);
 
   v3::Client& client_;

@@ -13,6 +13,7 @@
 #include "ctl/shell/io/progress_line.h"
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client/range_reader.h"
+#include "ctl/v3/client/readable_range.h"
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/context.h"
 #include "proto/inspect.pb.h"
@@ -132,6 +133,7 @@ Outcome<Usage> DuCommand::measure(v3::Context& context, const std::string& prefi
     return Failure{kExitError, v3::error_text(read.error())};
   }
   ProgressLine progress{context.err()};
+  v3::warn_of_hidden_keys(**client, prefix, context.deadline(), context.err());
   progress.show("counting");
   quoratepb::UsageRequest request;
   request.set_prefix(prefix);

@@ -30,7 +30,11 @@ Error batch_failure(std::span<const Entry> batch, const Error& error) {
 }  // namespace
 
 // A transaction without comparisons never runs its failure branch, but the branch counts as size.
+// It counts against the quota too.
 Result<bool> BatchWriter::fits(const Entry& entry) {
+  v3::Growth growth;
+  growth.add_put(entry_bytes(entry));
+  if (const Status space = v3::check_quota(client_, growth, timeout_); !space) return space.error();
   pb::TxnRequest probe;
   pb::PutRequest& put = *probe.add_failure()->mutable_request_put();
   put.set_key(entry.key);
@@ -49,7 +53,8 @@ Result<bool> BatchWriter::fits(const Entry& entry) {
 
 Status BatchWriter::check_size(const Entry& entry) {
   const auto is_fit = fits(entry);
-  if (!is_fit) return is_fit.error();
+  // The quota matters only if this key has to be written.
+  if (!is_fit) return is_fit.error().code == Code::failed_precondition ? Status{} : is_fit.error();
   if (*is_fit) return {};
   return bad_line(entry.line, fmt::format("{} and its value have {} bytes, which is more than the "
                                           "request size limit; raise --max-request-bytes",
@@ -120,6 +125,7 @@ Status BatchWriter::write(std::span<const Entry> batch) {
       continue;
     }
     ++(stored.empty() ? counts.created : counts.changed);
+    counts.growth.add_put(entry_bytes(batch[i]));
     different.push_back(&batch[i]);
   }
   if (mode_ == Mode::write && !different.empty()) {

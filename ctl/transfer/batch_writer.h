@@ -9,6 +9,7 @@
 
 #include "ctl/transfer/read/entry.h"
 #include "ctl/v3/client/client.h"
+#include "ctl/v3/client/quota.h"
 
 namespace quorate::ctl::transfer {
 
@@ -16,6 +17,7 @@ struct ImportCounts {
   std::uint64_t created = 0;
   std::uint64_t changed = 0;
   std::uint64_t unchanged = 0;
+  v3::Growth growth;  // by the created and the changed keys
 
   [[nodiscard]] std::uint64_t total() const { return created + changed + unchanged; }
 };

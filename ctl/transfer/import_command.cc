@@ -70,6 +70,7 @@ class FileCheck {
   // Returns the warnings.
   Outcome<std::vector<std::string>> run();
   [[nodiscard]] std::uint64_t skipped() const { return skipped_; }
+  [[nodiscard]] const v3::Growth& growth() const { return growth_; }  // if all keys are written
 
  private:
   Status read();
@@ -91,7 +92,9 @@ class FileCheck {
   std::vector<std::string> warnings_;
   LineList nulls_;
   LineList variables_;
+  LineList shell_syntax_;
   Entry largest_;
+  v3::Growth growth_;
   std::uint64_t skipped_ = 0;
 };
 
@@ -169,6 +172,8 @@ Status FileCheck::settle() {
   warn(nulls_, "a name has null, a comment or no value, so its key gets an empty value");
   warn(*replaced, "a later line sets the same key or list, and replaces this value");
   warn(variables_, "${NAME} is stored as it is, and not expanded; so are $NAME and `command`");
+  warn(shell_syntax_,
+       "a shell would read this value differently; it is stored as it is. Put it in single quotes");
   return spool_.count() > 0 ? writer_.check_size(largest_) : Status{};
 }
 
@@ -194,23 +199,37 @@ Status FileCheck::take(Entry&& entry) {
   }
   if (entry.is_null) nulls_.add(entry.line);
   if (entry.has_variable) variables_.add(entry.line);
+  if (entry.has_shell_syntax && !entry.has_variable) shell_syntax_.add(entry.line);
   if (spool_.count() == 0 && joins_words(options_.prefix, entry.key)) {
     warnings_.push_back("--prefix does not end with /, so the first key is " +
                         quoted_name(options_.prefix + entry.key));
   }
   entry.key.insert(0, options_.prefix);
+  growth_.add_put(entry_bytes(entry));
   Status added = spool_.add(entry);
   if (entry_bytes(entry) > entry_bytes(largest_)) largest_ = std::move(entry);
   return added;
 }
 
-Status write_spool(const Spool& spool, BatchWriter& writer, std::ostream& err) {
-  TransferProgress progress{"importing", Unit::keys, err};
+Status write_spool(const Spool& spool, BatchWriter& writer, const char* activity,
+                   std::ostream& err) {
+  TransferProgress progress{activity, Unit::keys, err};
   const Status added = spool.for_each([&](Entry&& entry) {
     progress.show(writer.counts().total(), spool.count());
     return writer.add(std::move(entry));
   });
   return added ? writer.flush() : added;
+}
+
+// Unchanged keys take no space. They are looked up only if the whole file would not fit.
+Status check_space(v3::Context& context, v3::Client& client, const Spool& spool,
+                   const v3::Growth& whole) {
+  const auto timeout = context.flags().command_timeout;
+  Status fits = v3::check_quota(client, whole, timeout);
+  if (fits || fits.error().code != Code::failed_precondition) return fits;
+  BatchWriter counter{client, timeout, BatchWriter::Mode::only_count};
+  if (Status read = write_spool(spool, counter, "comparing", context.err()); !read) return read;
+  return v3::check_quota(client, counter.counts().growth, timeout);
 }
 
 class Import final : public v3::ClientCommand {
@@ -293,10 +312,13 @@ Outcome<> Import::import_file(v3::Context& context, v3::Client& client, InputFil
   std::optional<FileCheck> check{std::in_place, file, options_, writer, spool, context.err()};
   const auto warnings = check->run();
   const std::uint64_t skipped = check->skipped();
+  const v3::Growth growth = check->growth();
   check.reset();  // clears its progress line
   if (!warnings) return warnings.error();
   for (const std::string& warning : *warnings) context.err() << "Warning: " << warning << ".\n";
-  if (const Status done = write_spool(spool, writer, context.err()); !done) {
+  Status done = check_space(context, client, spool, growth);
+  if (done) done = write_spool(spool, writer, "importing", context.err());
+  if (!done) {
     Failure failure = import_failure(file, done.error(), kNothingWritten);
     failure.status = kExitError;
     if (writer.may_have_written()) {

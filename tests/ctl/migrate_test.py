@@ -44,6 +44,16 @@ class MigrateTest(ClusterCase):
         return self.v3("migrate", "v2-to-v3", *words, status=status,
                        *[f"--v2-endpoints=http://127.0.0.1:{self.old.client_port}"])
 
+    def test_keys_beyond_the_quota_are_refused_beforehand(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory(prefix="quorate-migrate-"))
+        self.new = self.enterContext(
+            LoneServer("quorate", self.program, ["--quota-backend-bytes=250000"], folder))
+        self.addCleanup(self.v2, "rm", "--recursive", "/large")
+        for name in "abc":
+            self.v2("set", "/large/" + name, "x" * 100_000)
+        self.assertIn("of its quota", self.migrate("--prefix=", "/large", status=1))
+        self.assertEqual(self.v3("alarm", "list") + self.v3("get", "--prefix", ""), "")
+
     def test_a_tree_is_copied_and_brought_up_to_date(self):
         self.v2("set", "/app/port", "80")
         self.v2("set", "/app/name", "größe\nzwei")

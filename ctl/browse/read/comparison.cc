@@ -8,11 +8,10 @@
 namespace quorate::ctl::browse {
 namespace {
 
-bool has_keys(Store& store, const std::string& prefix, std::int64_t revision) {
+bool had_keys(Store& store, const std::string& prefix, std::int64_t revision) {
   View view{store, revision};
-  Cursor cursor{view, prefix, Content::names};
-  const auto first = cursor.peek();
-  return first && *first != nullptr;
+  const auto found = has_keys(view, prefix);
+  return found && *found;
 }
 
 }  // namespace
@@ -52,7 +51,7 @@ std::string no_match_text(Store& store, const Scope& scope, std::int64_t from, s
       "{} {}, at revision {}{}", scope.is_exact ? "no key is named" : "no key begins with",
       go_quoted(prefix), from, from == to ? "" : fmt::format(" or {}", to));
   const auto is_used = [&](const std::string& other) {
-    return !other.empty() && (has_keys(store, other, from) || has_keys(store, other, to));
+    return !other.empty() && (had_keys(store, other, from) || had_keys(store, other, to));
   };
   if (scope.is_exact && is_used(prefix)) return text + ". For a prefix, omit --exact";
   if (prefix.find_first_of("*?") != std::string::npos) {

@@ -166,6 +166,14 @@ void Cursor::move_window(const pb::RangeResponse& response, const std::string& e
   start_ = response.kvs().rbegin()->key() + '\0';
 }
 
+Result<bool> has_keys(View& view, const std::string& prefix) {
+  Cursor cursor{view, prefix, Content::names};
+  const auto first = cursor.peek();
+  if (first) return *first != nullptr;
+  if (first.error().code == Code::permission_denied) return false;
+  return first.error();
+}
+
 Result<std::int64_t> count_keys(View& view, const std::string& folder) {
   quoratepb::ListRequest list;
   list.set_prefix(folder.substr(0, folder.size() - 1));

@@ -66,6 +66,9 @@ class Cursor final : public Entries {
   std::string last_first_key_;  // of the last page that Range has returned
 };
 
+// False also if the user may not read the prefix.
+Result<bool> has_keys(View& view, const std::string& prefix);
+
 // The number of keys in `folder`, at any depth. Requires: `folder` ends in a slash.
 Result<std::int64_t> count_keys(View& view, const std::string& folder);
 

@@ -11,6 +11,7 @@
 #include "ctl/browse/text/origin.h"
 #include "ctl/v3/client/client.h"
 #include "ctl/v3/client/error_text.h"
+#include "ctl/v3/client/quota.h"
 
 namespace quorate::ctl::browse {
 
@@ -60,6 +61,10 @@ class Store {
 
   // The seconds that a lease has left; negative if it is gone. Recent results are remembered.
   Result<std::int64_t> seconds_left(std::int64_t lease);
+
+  Status check_quota(const v3::Growth& growth) {
+    return v3::check_quota(client_, growth, timeout_);
+  }
 
   [[nodiscard]] v3::Client& client() { return client_; }
   [[nodiscard]] EventLoop::Instant deadline() const {

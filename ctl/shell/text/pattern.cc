@@ -52,6 +52,15 @@ bool glob_matches(std::string_view glob, std::string_view name) {
   return glob.find_first_not_of('*', g) == kNowhere;
 }
 
+std::string as_literal(std::string_view text) {
+  std::string glob;
+  for (const char c : text) {
+    if (c == '*' || c == '?' || c == '\\') glob += '\\';
+    glob += c;
+  }
+  return glob;
+}
+
 Match folder_match(std::string_view key, std::size_t slash) {
   return {slash + 1, true, *end_of_prefix(key.substr(0, slash + 1))};
 }
@@ -63,7 +72,8 @@ bool has_wildcard(std::string_view text) {
 }
 
 Pattern::Pattern(std::string_view text) {
-  std::vector<std::string_view> globs = names_in(text);
+  const std::string whole = has_wildcard(text) ? std::string{text} : as_literal(text);
+  std::vector<std::string_view> globs = names_in(whole);
   if (globs.back().empty()) globs.back() = "*";
   if (globs.back() == kAnyNames) globs.emplace_back("*");
   bool is_in_prefix = true;
@@ -83,12 +93,7 @@ Pattern::Pattern(std::string_view text) {
 }
 
 Pattern Pattern::beginning_with(std::string_view prefix) {
-  std::string text;
-  for (const char c : prefix) {
-    if (c == '*' || c == '?' || c == '\\') text += '\\';
-    text += c;
-  }
-  return Pattern{text + '*'};
+  return Pattern{as_literal(prefix) + '*'};
 }
 
 Match Pattern::judge(std::string_view key, std::size_t levels) const {

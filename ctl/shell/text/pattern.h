@@ -2,6 +2,8 @@
 //
 //   *   any characters within a name        **  as a whole name: any number of names
 //   ?   one character within a name         \   the next character as it is
+//
+// In a text without * and ?, a backslash is an ordinary character.
 #pragma once
 
 #include <cstddef>

@@ -20,9 +20,10 @@ struct Entry {
   // A key of a later layer replaces that of an earlier one; within a layer it is an error. A layer
   // is a YAML document, or one setting of a .properties or .env file.
   std::uint64_t layer = 0;
-  bool is_null = false;        // the file has a name without a value
-  bool has_variable = false;   // the value has a ${NAME} that other programs would expand
-  std::uint64_t document = 0;  // `---` begins a new one in YAML, and `#---` in .properties
+  bool is_null = false;           // the file has a name without a value
+  bool has_variable = false;      // the value has a ${NAME} that other programs would expand
+  bool has_shell_syntax = false;  // such as a blank or a semicolon outside quotes
+  std::uint64_t document = 0;     // `---` begins a new one in YAML, and `#---` in .properties
 };
 
 // Receives entries one by one. An error stops the caller.

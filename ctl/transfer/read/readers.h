@@ -19,7 +19,8 @@ Status read_yaml(TextSource& source, Events& events, Certainty certainty);
 // As java.util.Properties.load() reads it from a Reader.
 Status read_properties(TextSource& source, const TakeEntry& take);
 
-// A .env file as Docker Compose reads it, but no variable is expanded.
+// A .env file as Docker Compose reads it, but no variable is expanded. As in a shell,
+// `export A=1 B=2` sets two variables.
 Status read_env(TextSource& source, const TakeEntry& take);
 
 }  // namespace quorate::ctl::transfer

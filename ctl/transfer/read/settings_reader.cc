@@ -6,6 +6,7 @@
 #include <istream>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "common/text/utf16.h"
 #include "common/text/utf8.h"
@@ -32,9 +33,13 @@ class SettingLines {
 
   // False at the end of the text.
   bool next(std::string& line) {
+    line = std::exchange(put_back_, {});
+    if (!line.empty()) return true;
     ++number_;
     return static_cast<bool>(std::getline(in_, line));
   }
+  // next() will return this text, as a part of the current line.
+  void put_back(std::string text) { put_back_ = std::move(text); }
   [[nodiscard]] std::uint64_t number() const { return number_; }
 
   // `read` makes an entry of a line, and may take further lines. It gets no blank line or comment.
@@ -62,6 +67,7 @@ class SettingLines {
  private:
   TextSource& source_;
   std::istream in_;
+  std::string put_back_;
   std::uint64_t number_ = 0;
   std::uint64_t document_ = 0;
 };
@@ -134,14 +140,36 @@ Result<Entry> read_property(std::string line, SettingLines& lines) {
 // True if Compose or a shell would replace the start of `text`.
 bool begins_expansion(std::string_view text) {
   if (!text.starts_with('$') || text.size() == 1) return text.starts_with('`');
-  return std::isalpha(static_cast<unsigned char>(text[1])) != 0 ||
-         std::string_view{"{($_"}.find(text[1]) != std::string_view::npos;
+  return std::isalnum(static_cast<unsigned char>(text[1])) != 0 ||
+         std::string_view{"{($_@*#?!-"}.find(text[1]) != std::string_view::npos;
 }
 
 // False for the comments of other formats (;A=1, //A=1), for quotes, and for A+=1 and A?=1.
 bool may_name_variable(std::string_view name) {
   return name.find_first_of(";\"'") == std::string_view::npos && !name.starts_with("//") &&
          !name.ends_with('+') && !name.ends_with('?');
+}
+
+// True for NAME= as a shell accepts it.
+bool begins_assignment(std::string_view text) {
+  const auto end =
+      std::ranges::find_if(text, [](unsigned char c) { return std::isalnum(c) == 0 && c != '_'; });
+  return end != text.begin() && end != text.end() && *end == '=' &&
+         std::isdigit(static_cast<unsigned char>(text[0])) == 0;
+}
+
+// `rest` follows a value. If it sets another variable, that one is read next.
+bool take_next_variable(std::string_view rest, SettingLines& lines) {
+  const std::string_view next = after_blanks(rest);
+  if (next.size() == rest.size() || !begins_assignment(next)) return false;
+  lines.put_back("export " + std::string{next});
+  return true;
+}
+
+// True if a shell would not take this text without quotes as it is.
+bool has_shell_syntax(std::string_view value) {
+  return value.find_first_of(" \t\\\"';&|<>()") != std::string_view::npos ||
+         value.starts_with('~') || value.find(":~") != std::string_view::npos;
 }
 
 // `text` begins with the opening quote. The value may span lines.
@@ -162,9 +190,13 @@ Status read_quoted_value(std::string text, SettingLines& lines, Entry& entry) {
                            escapes.find(text[at + 1]) != std::string_view::npos;
     if (quote == '"' && begins_expansion(std::string_view{text}.substr(at)))
       entry.has_variable = true;
+    // A shell joins the lines at a backslash, and has no escapes within single quotes.
+    if (quote == '"' ? text[at] == '\\' && at + 1 == text.size() : is_escape)
+      entry.has_shell_syntax = true;
     value += is_escape ? escaped_character(text[at + 1]) : text[at];
     at += is_escape ? 2 : 1;
   }
+  if (take_next_variable(std::string_view{text}.substr(at + 1), lines)) return {};
   const std::string_view rest = after_blanks(std::string_view{text}.substr(at + 1));
   if (rest.empty() || rest[0] == '#') return {};
   return bad_line(lines.number(), "text follows the closing quote; put the whole value in quotes");
@@ -176,6 +208,8 @@ Result<Entry> read_variable(const std::string& line, SettingLines& lines) {
     const std::string_view after = after_blanks(rest.substr(rest.find_first_of(kSettingBlanks)));
     if (!after.starts_with('=')) rest = after;
   }
+  const bool is_for_shell = begins_assignment(rest);
+  const bool is_exported = is_for_shell && rest.size() < line.size();
   Entry entry;
   entry.key = rest.substr(0, rest.find_first_of("=: \t"));
   rest = after_blanks(rest.substr(entry.key.size()));
@@ -189,8 +223,16 @@ Result<Entry> read_variable(const std::string& line, SettingLines& lines) {
     if (!quoted) return quoted.error();
     return entry;
   }
-  rest = after_blanks(rest.substr(0, std::min(rest.find(" #"), rest.find("\t#"))));
-  entry.value = rest.substr(0, rest.find_last_not_of(kSettingBlanks) + 1);
+  // Without `export`, DSN=host=db user=app is one value, as in Compose.
+  const std::string_view word = rest.substr(0, rest.find_first_of(kSettingBlanks));
+  if (is_exported && word.find_first_of("\\\"'`(") == std::string_view::npos &&
+      take_next_variable(rest.substr(word.size()), lines)) {
+    rest = word;
+  }
+  rest = rest.substr(0, std::min(rest.find(" #"), rest.find("\t#")));
+  rest = rest.substr(0, rest.find_last_not_of(kSettingBlanks) + 1);
+  entry.has_shell_syntax = is_for_shell && has_shell_syntax(rest);
+  entry.value = after_blanks(rest);
   if (entry.value.ends_with(" \\")) {
     return bad_line(lines.number(),
                     "a backslash does not continue a line; put the value in quotes");

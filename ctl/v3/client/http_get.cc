@@ -1,5 +1,7 @@
 #include "ctl/v3/client/http_get.h"
 
+#include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include <fmt/format.h>
@@ -39,6 +41,22 @@ Result<std::string> http_get(EventLoop& loop, const ClientConfig& config,
   if (status == 200) return std::move(response->body);
   return Error{Code::unavailable, fmt::format("the server responded with HTTP/1.1 {} {}", status,
                                               grpc::http_status_text(status))};
+}
+
+std::string connected_endpoint(const Client& client) {
+  const auto errors = client.channel().connection_errors();
+  for (const std::string& endpoint : client.config().endpoints) {
+    if (std::ranges::count(errors, endpoint, &grpc::Channel::CallError::endpoint) == 0)
+      return endpoint;
+  }
+  return client.config().endpoints.front();
+}
+
+double metric_value(const std::string& page, const std::string& name) {
+  const std::string start = '\n' + name + ' ';
+  const auto at = ('\n' + page).find(start);
+  if (at == std::string::npos) return 0;
+  return std::strtod(page.c_str() + at + start.size() - 1, nullptr);
 }
 
 }  // namespace quorate::ctl::v3

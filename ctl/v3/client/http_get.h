@@ -19,4 +19,10 @@ Result<std::string> http_get(EventLoop& loop, const ClientConfig& config,
                              const std::string& endpoint, std::string target,
                              std::chrono::nanoseconds timeout);
 
+// The first endpoint that has not failed.
+[[nodiscard]] std::string connected_endpoint(const Client& client);
+
+// The value of a metric without labels in Prometheus' text form; 0 when it is not there.
+[[nodiscard]] double metric_value(const std::string& page, const std::string& name);
+
 }  // namespace quorate::ctl::v3

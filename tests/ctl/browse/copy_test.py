@@ -9,6 +9,7 @@ import subprocess
 import threading
 
 from browse_case import WAIT_SECONDS, BrowseCase, bytes_of, main
+from support.waiting import wait_for
 
 VALUE = "the value"  # a command sends it only when it writes
 
@@ -126,6 +127,17 @@ class Copy(CopyCase):
         self.assertIn("add --prefix", self.refusal("mv", "a/", "b/"))
         self.assertIn("no key begins", self.refusal("mv", "--prefix", "c/", "b/"))
 
+    def test_a_prefix_that_reaches_beyond_its_folder_gets_a_warning(self):
+        before = self.put_all(["app/port", "apple/port", "user:1"])
+        advice = self.refusal("mv", "app", "shop").split("`")[1]
+        self.lines(*advice.split())
+        self.lines("mv", "--prefix", "shop", "app")
+        self.lines("mv", "--prefix", "user:", "u:")
+        self.assertEqual(list(self.stored()), [b"app/port", b"apple/port", b"u:1"])
+        for words in (["cp", "--prefix", "app", "x", "--dry-run"], ["mv", "--prefix", "app", "x"],
+                      ["undo", "app", "--yes", f"--to-revision={before}"]):
+            self.assertIn("also covers keys such as apple/port", self.run_ctl(*words).stderr)
+
     def test_what_fits_one_transaction_takes_one_revision(self):
         for command, count, is_atomic in (("mv", 126, True), ("mv", 127, False),
                                           ("cp", 128, True), ("cp", 129, False)):
@@ -231,6 +243,36 @@ class OtherLimits(CopyCase):
             self.assertRegex(self.refusal("mv", "--prefix", "a/", "b/", *more),
                              "a/2k+ is too large for a transaction: raise --max-request-bytes")
         self.assertEqual(self.revision(), before)
+
+
+class Quota(CopyCase):
+    server_flags = ["--quota-backend-bytes=8000000"]
+
+    def test_no_bulk_writer_raises_the_alarm(self):
+        def used_bytes():
+            return int(self.ask("maintenance/status")["dbSizeInUse"])
+
+        def check_refusal(*words):
+            with self.subTest(words):
+                before = self.revision()
+                self.assertIn("of its quota of 8.0 MB", self.refusal(*words))
+                self.assertEqual(self.put("other"), before + 1)
+
+        full = self.put_all(numbered("a/", 45), "x" * 100_000, batch=5)
+        wait_for("the backend has the keys", lambda: used_bytes() > 4_500_000)
+        path = os.path.join(self.directory, "keys.json")
+        self.lines("export", "a/", path)
+        self.assertEqual(self.json("import", path)["unchanged"], 45)
+        self.assertEqual(self.json("cp", "--prefix", "a/004", "c/004")["copied"], 5)
+        for more in (["--dry-run"], []):
+            check_refusal("mv", "--prefix", "a/", "b/", *more)
+            check_refusal("cp", "--prefix", "a/", "b/", *more)
+            check_refusal("import", path, "--prefix=b/", *more)
+        self.assertEqual(self.lines("del", "--pattern", "a/*"), ["45"])
+        for flag in ("--dry-run", "--yes"):
+            check_refusal("undo", "a/", f"--to-revision={full}", flag)
+        check_refusal("check", "datascale")
+        check_refusal("check", "perf")
 
 
 if __name__ == "__main__":

@@ -38,6 +38,21 @@ class GetAndDel(PatternCase):
             self.assertEqual(self.lines("del", "--pattern", pattern), [str(count)])
             self.assertEqual(self.stored().keys(), set(KEYS) - set(listed))
 
+    def test_a_backslash_is_an_escape_only_beside_a_wildcard(self):
+        keys = {b"c\\d", b"cd", b"e\\f/g", b"ef/g"}
+        for pattern, key in (("c\\d", b"c\\d"), ("e\\f/", b"e\\f/g"), ("e\\\\f/*", b"e\\f/g")):
+            self.put_all(keys)
+            self.assertEqual(self.lines("ls", pattern), [key.decode()])
+            self.assertEqual(self.got("--pattern", pattern), [key])
+            self.lines("del", "--pattern", pattern)
+            self.assertEqual(keys - self.stored().keys(), {key})
+
+    def test_a_pattern_without_a_wildcard_warns_if_ls_lists_more(self):
+        self.put_all(KEYS)
+        for command in ("get", "del"):
+            self.assertIn("only the key app,", self.run_ctl(command, "--pattern", "app").stderr)
+        self.assertEqual(self.stored().keys(), set(KEYS))
+
     def test_without_the_flag_a_star_is_a_character(self):
         self.put_all(KEYS)
         self.assertEqual(self.got("app/*"), [b"app/*"])
@@ -133,6 +148,23 @@ class GetAndDel(PatternCase):
             self.assertIn("permission denied",
                           self.refusal(command, "--pattern", pattern, "--must-exist", ann))
         self.assertEqual(self.lines("del", "--pattern", "rw/*", ann), ["1"])
+
+
+class PartialRights(PatternCase):
+    def test_a_command_that_sees_a_part_of_the_range_says_so(self):
+        self.put_all(["app/a", "app/z"])
+        ann = self.limited_user(readwrite="app/a", write="app/")
+        commands = (["ls", "app/"], ["tree", "app/"], ["du", "app/"], ["get", "--pattern", "app/*"],
+                    ["get", "--pattern", "app/*", "--count-only"],
+                    ["del", "--pattern", "app/*", "--dry-run", "-w=json"],
+                    ["del", "--pattern", "app/*"])
+        status, text = (0, "may not read all keys") if self.options.server else (1, "denied")
+        for words in commands:
+            self.assertIn(text, self.run_ctl(*words, ann, status=status).stderr)
+        for ends in (["app/", "app/a"], ["app/b", "app0"]):
+            self.run_ctl("role", "grant-permission", "some", "read", *ends, "--user=root:pw")
+        for words in commands:
+            self.lines(*words, ann)
 
 
 class Watch(PatternCase):

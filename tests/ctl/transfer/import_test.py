@@ -6,6 +6,7 @@ import itertools
 import json
 import random
 import re
+import subprocess
 import urllib.request
 
 import yaml
@@ -252,6 +253,19 @@ class ImportTest(StoreCase):
         self.check_warnings("settings", ENV, expected, "--format=env")
         self.ctl("export", "", "all.env")
         self.assertIn("7 unchanged", self.ctl("import", "all.env"))
+
+    def test_an_env_line_means_what_it_means_to_a_shell_or_gets_a_warning(self):
+        def in_shell(line):
+            seen = subprocess.run(["/bin/sh", "-ac", line + "\nenv -0"], env={"HOME": "/home"},
+                                  capture_output=True, text=True, check=False).stdout
+            return dict(each.split("=", 1) for each in seen.split("\0") if each[1:2] == "=")
+
+        for line in ("export A=1 B=2", "export A= B='x y'\tC=\"1\n2\" D=4 # E=5", "A='1' B=2"):
+            self.assertEqual(self.check_warnings(".env", line, in_shell(line)), [])
+        for value in ("1 B=2", "1;", "1; export B=2", "a\\ b", "a'b'", "~/x", "x?a&b", "pa$5"):
+            self.assertNotEqual(in_shell("A=" + value), {"A": value})
+            self.assertEqual(self.check_warnings(".env", "export Y=1 Z=2\nA=" + value,
+                                                 {"A": value, "Y": "1", "Z": "2"}), ["2"])
 
     def test_the_prefix_comes_before_the_keys_of_records_too(self):
         self.check_import('{"key": "a", "value": "1"}', {b"shop/a": b"1"}, "--prefix", "shop/")

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "ctl/v3/client/http_get.h"
+
 using namespace quorate::ctl;
 using namespace quorate::ctl::v3;
 

@@ -7,6 +7,7 @@
 
 #include "common/text/go_text.h"
 #include "ctl/v3/client/key_range.h"
+#include "ctl/v3/client/quota.h"
 #include "ctl/v3/commands/commands.h"
 
 namespace quorate::ctl::v3 {
@@ -90,6 +91,18 @@ Outcome<PutLoad::Clients> begin_check(Context& context, const CheckFlags& flags,
     if (auto done = require_no_keys(*clients[0], flags.prefix, advice); !done) return done.error();
   }
   return clients;
+}
+
+Outcome<> require_space(Context& context, Client& client, const LoadPlan& plan) {
+  const std::int64_t timed_puts = plan.lasts ? plan.puts_per_second * plan.lasts->count() : 0;
+  Growth growth;
+  for (auto left = plan.puts_count.value_or(static_cast<std::uint64_t>(timed_puts)); left > 0;
+       --left) {
+    growth.add_put(plan.prefix.size() + plan.key_bytes + plan.value_bytes);
+  }
+  const Status fits = check_quota(client, growth, context.flags().command_timeout);
+  if (!fits) return Failure{kExitError, fits.error().message};
+  return {};
 }
 
 Outcome<> clean_up(Context& context, Client& client, const CheckFlags& flags) {

@@ -27,6 +27,8 @@ struct CheckFlags {
 // prefix, because the check would delete them. `advice` is the command that deletes them first.
 Outcome<PutLoad::Clients> begin_check(Context& context, const CheckFlags& flags, LoadSize size,
                                       const std::string& advice);
+// Fails if the quota has no space for the load.
+Outcome<> require_space(Context& context, Client& client, const LoadPlan& plan);
 // Deletes the check's keys, then compacts and defragments if the flags ask for that.
 Outcome<> clean_up(Context& context, Client& client, const CheckFlags& flags);
 

@@ -66,12 +66,13 @@ Outcome<> CheckDatascale::run(Context& context, const std::vector<std::string>&)
   const auto before = memory(context, first, "before");
   if (!before) return before.error();
   const std::uint64_t count = puts_count(*size);
+  const LoadPlan plan{check_.prefix, kKeyBytes, kValueBytes, 0, {}, count};
+  if (auto fits = require_space(context, first, plan); !fits) return fits;
   context.out() << fmt::format(
                        "Start data scale check for work load [{} key-value pairs, {} bytes per "
                        "key-value, {} concurrent clients].\n",
                        count, kKeyBytes + kValueBytes, clients->size())
                 << std::flush;
-  const LoadPlan plan{check_.prefix, kKeyBytes, kValueBytes, 0, {}, count};
   ProgressLine progress{context.err()};
   const LoadResult result =
       PutLoad{context.loop(), *clients, plan}.run([&](std::uint64_t done, auto) {

@@ -54,6 +54,7 @@ Outcome<> CheckPerf::run(Context& context, const std::vector<std::string>&) {
   if (!clients) return clients.error();
   Client& first = *clients->front();
   LoadPlan plan{check_.prefix, kKeyBytes, kValueBytes, puts_per_second(*size), kLasts, {}};
+  if (auto fits = require_space(context, first, plan); !fits) return fits;
   ProgressLine progress{context.err()};
   const LoadResult result =
       PutLoad{context.loop(), *clients, plan}.run([&](std::uint64_t done, auto passed) {

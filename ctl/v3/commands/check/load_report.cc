@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstdlib>
 #include <numeric>
 
 #include <fmt/format.h>
@@ -65,13 +64,6 @@ LoadReport datascale_report(const LoadResult& result, double grown_bytes) {
   return {
       fmt::format("PASS: Approximate system memory used : {:.2f} MB.\n", grown_bytes / kMegabyte),
       true};
-}
-
-double metric_value(const std::string& page, const std::string& name) {
-  const std::string start = '\n' + name + ' ';
-  const auto at = ('\n' + page).find(start);
-  if (at == std::string::npos) return 0;
-  return std::strtod(page.c_str() + at + start.size() - 1, nullptr);
 }
 
 }  // namespace quorate::ctl::v3

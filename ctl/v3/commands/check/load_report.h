@@ -20,7 +20,4 @@ struct LoadReport {
 // Passes if all puts succeeded. `grown_bytes` is the growth of the server's memory.
 [[nodiscard]] LoadReport datascale_report(const LoadResult& result, double grown_bytes);
 
-// The value of a metric without labels in Prometheus' text form; 0 when it is not there.
-[[nodiscard]] double metric_value(const std::string& page, const std::string& name);
-
 }  // namespace quorate::ctl::v3

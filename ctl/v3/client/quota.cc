@@ -1,0 +1,114 @@
+#include "ctl/v3/client/quota.h"
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "ctl/shell/text/text.h"
+#include "ctl/v3/client/error_text.h"
+#include "ctl/v3/client/http_get.h"
+
+namespace quorate::ctl::v3 {
+namespace {
+
+// "Database File Format" of SQLite, section 1.6, for pages of 4 KiB.
+constexpr std::uint64_t kBackendPageBytes = 4096;
+constexpr std::uint64_t kLeafBytes = 4088;
+constexpr std::uint64_t kOverflowBytes = 4092;
+constexpr std::uint64_t kLocalBytesMin = 489;
+constexpr std::uint64_t kLocalBytesMax = 4061;
+constexpr std::uint64_t kCellBytes = 10;
+constexpr std::uint64_t kColumnBytes = 32;  // of a row, beside its key and value
+
+// A member charges more for the puts that its backend does not have yet.
+constexpr std::uint64_t kPendingPutBytes = 256;
+constexpr std::uint64_t kPendingPutsMax = 4000;
+
+// The reported size lacks the writes of about the last second. That matters close to the quota.
+constexpr std::chrono::milliseconds kSizeDelay{1500};
+constexpr std::uint64_t kCloseToQuotaBytes = std::uint64_t{64} << 20;
+// Less growth is worth neither that delay nor a second connection.
+constexpr std::uint64_t kBulkBytes = std::uint64_t{256} << 10;
+
+struct QuotaUse {
+  std::int64_t used_bytes = 0;
+  std::int64_t quota_bytes = 0;  // negative: none; 0: unknown
+
+  [[nodiscard]] bool has_space_for(std::uint64_t bytes) const {
+    return quota_bytes <= 0 || std::cmp_less(bytes, quota_bytes - used_bytes);
+  }
+};
+
+// etcd's Status has the quota only since 3.6, and some releases show it only to root.
+Result<QuotaUse> read_quota(Client& client, std::uint64_t bytes, std::chrono::nanoseconds timeout) {
+  const auto status =
+      client.call(rpc::kStatus, pb::StatusRequest{}, std::chrono::steady_clock::now() + timeout);
+  if (status && status->dbsizequota() != 0) {
+    return QuotaUse{status->dbsizeinuse(), status->dbsizequota()};
+  }
+  if (!status && status.error().code == Code::deadline_exceeded) {
+    return Error{Code::deadline_exceeded, error_text(status.error())};
+  }
+  if (bytes < kBulkBytes) return QuotaUse{};
+  const auto page =
+      http_get(client.loop(), client.config(), connected_endpoint(client), "/metrics", timeout);
+  if (!page) return QuotaUse{};
+  const auto gauge = [&](const char* name) {
+    return static_cast<std::int64_t>(std::min(9e18, metric_value(*page, name)));
+  };
+  return QuotaUse{gauge("etcd_mvcc_db_total_size_in_use_in_bytes"),
+                  gauge("etcd_server_quota_backend_bytes")};
+}
+
+}  // namespace
+
+void Growth::add_put(std::uint64_t key_and_value_bytes) {
+  ++puts_;
+  add_row(kColumnBytes + key_and_value_bytes);
+}
+
+void Growth::add_deletion(std::uint64_t key_bytes) {
+  add_row(kColumnBytes + key_bytes);
+}
+
+void Growth::add_row(std::uint64_t bytes) {
+  std::uint64_t local = bytes;
+  if (local > kLocalBytesMax) local = kLocalBytesMin + (bytes - kLocalBytesMin) % kOverflowBytes;
+  if (local > kLocalBytesMax) local = kLocalBytesMin;
+  pages_ += (bytes - local + kOverflowBytes - 1) / kOverflowBytes;
+  if (local + kCellBytes > free_bytes_) {
+    ++pages_;
+    free_bytes_ = kLeafBytes;
+  }
+  free_bytes_ -= local + kCellBytes;
+}
+
+std::uint64_t Growth::bytes() const {
+  if (puts_ == 0) return 0;
+  const std::uint64_t inner_pages = pages_ / 100;
+  return (pages_ + inner_pages) * kBackendPageBytes +
+         std::min(puts_, kPendingPutsMax) * kPendingPutBytes;
+}
+
+Status check_quota(Client& client, const Growth& growth, std::chrono::nanoseconds timeout) {
+  const std::uint64_t bytes = growth.bytes();
+  if (bytes == 0) return {};
+  auto use = read_quota(client, bytes, timeout);
+  if (use && bytes >= kBulkBytes && use->has_space_for(bytes) &&
+      !use->has_space_for(bytes + kCloseToQuotaBytes)) {
+    std::this_thread::sleep_for(kSizeDelay);
+    use = read_quota(client, bytes, timeout);
+  }
+  if (!use) return use.error();
+  if (use->has_space_for(bytes)) return {};
+  return Error{Code::failed_precondition,
+               fmt::format("this needs about {}, but the store already uses {} of its quota of {}. "
+                           "Old values count until a compaction. Compact the history, write fewer "
+                           "keys between compactions, or raise --quota-backend-bytes",
+                           size_text(bytes), size_text(static_cast<std::uint64_t>(use->used_bytes)),
+                           size_text(static_cast<std::uint64_t>(use->quota_bytes)))};
+}
+
+}  // namespace quorate::ctl::v3

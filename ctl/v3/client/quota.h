@@ -1,0 +1,33 @@
+// A write beyond the quota raises NOSPACE, which stops the puts of all clients. So a command that
+// knows how much it will write checks the quota first.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+
+#include "ctl/v3/client/client.h"
+
+namespace quorate::ctl::v3 {
+
+// Estimates how much a backend grows. An overwritten or deleted value frees nothing until a
+// compaction. The rows fill pages as in SQLite, so one of 2.1 kB takes a whole page. Pure.
+class Growth {
+ public:
+  void add_put(std::uint64_t key_and_value_bytes);
+  void add_deletion(std::uint64_t key_bytes);
+  // 0 without a put, because the quota never refuses a deletion.
+  [[nodiscard]] std::uint64_t bytes() const;
+
+ private:
+  void add_row(std::uint64_t bytes);
+
+  std::uint64_t puts_ = 0;
+  std::uint64_t pages_ = 0;
+  std::uint64_t free_bytes_ = 0;  // in the last leaf page
+};
+
+// Code::failed_precondition: the connected member has too little space. Passes if the member does
+// not tell its quota. `timeout` limits each call.
+Status check_quota(Client& client, const Growth& growth, std::chrono::nanoseconds timeout);
+
+}  // namespace quorate::ctl::v3

@@ -89,6 +89,7 @@ class Client {
   [[nodiscard]] bool may_ask_voter(const Error& error) const;
 
   [[nodiscard]] const grpc::Channel& channel() const { return channel_; }
+  [[nodiscard]] grpc::Channel& channel() { return channel_; }
   // The connection error, if that has made the call run out of time. Otherwise `error`.
   [[nodiscard]] Error explained(const Error& error) const;
 

@@ -1,6 +1,7 @@
 #include "common/dial/dialer.h"
 
 #include <algorithm>
+#include <fcntl.h>
 #include <list>
 #include <utility>
 
@@ -54,6 +55,8 @@ struct Dialer::State : std::enable_shared_from_this<State> {
                                   [self = shared_from_this(), attempt](const error_code& error) {
                                     if (self->done) self->on_attempt(attempt, error);
                                   });
+    // Asio leaves a socket open across exec, where a child would get a connection in our name.
+    ::fcntl(attempt->socket.native_handle(), F_SETFD, FD_CLOEXEC);
     head_start.set(kHeadStart, [this] { begin_next(); });
   }
 

@@ -18,6 +18,8 @@ namespace {
 using std::chrono::nanoseconds;
 
 constexpr std::uint32_t kEnhanceYourCalm = 11;  // RFC 9113 §7
+// TCP repeats a lost SYN after this time, and then backs off (RFC 6298 §2.1, §5.5).
+constexpr std::chrono::seconds kFirstSynTimeout{1};
 
 // One endpoint and the state of its connection.
 struct Target {
@@ -25,6 +27,7 @@ struct Target {
 
   const Endpoint endpoint;
   std::unique_ptr<Link> link;  // null: not connected and not trying to
+  EventLoop::Instant dialed;
   bool is_ready = false;
   Timer retry;
   nanoseconds backoff{};  // before the next attempt
@@ -46,6 +49,7 @@ class Channel::State final : public CallState::Host {
 
   std::shared_ptr<CallState> start(std::string_view method, const CallOptions& options,
                                    CallEvents events);
+  void reconnect_now();
   bool has_connection() const;
   bool has_failed() const;
   std::vector<CallError> connection_errors() const;
@@ -110,6 +114,7 @@ ConnectionOptions Channel::State::connection_options(const Target& target) const
 void Channel::State::connect(Target& target) {
   ENSURE(target.link == nullptr);
   target.retry.cancel();
+  target.dialed = std::chrono::steady_clock::now();
   target.link = std::make_unique<Link>(
       loop_, target.endpoint, connection_options(target),
       Link::Events{.ready = [this, &target] { on_ready(target); },
@@ -139,6 +144,19 @@ nanoseconds Channel::State::next_backoff(Target& target) {
 
 void Channel::State::reconnect_later(Target& target, nanoseconds after) {
   target.retry.set(after, [this, &target] { connect(target); });
+}
+
+void Channel::State::reconnect_now() {
+  const auto now = std::chrono::steady_clock::now();
+  for (const auto& target : targets_) {
+    if (target->link != nullptr) {
+      // Only the TCP handshake is cut short. A name lookup or TLS may take its time.
+      if (target->link->awaited().failure != ConnectFailure::no_response) target->dialed = now;
+      if (now - target->dialed < kFirstSynTimeout) continue;
+      target->link.reset();
+    }
+    connect(*target);
+  }
 }
 
 void Channel::State::on_closed(Target& target, const Error& error) {
@@ -292,6 +310,10 @@ Channel::~Channel() = default;
 
 Call Channel::start(std::string_view method, const CallOptions& options, CallEvents events) {
   return Call{state_->start(method, options, std::move(events))};
+}
+
+void Channel::reconnect_now() {
+  state_->reconnect_now();
 }
 
 bool Channel::has_connection() const {

@@ -51,6 +51,10 @@ class Channel {
   // `method` is the full name: "/etcdserverpb.KV/Range".
   [[nodiscard]] Call start(std::string_view method, const CallOptions& options, CallEvents events);
 
+  // For a caller whose time runs out: dials the unreachable endpoints, whatever their backoff.
+  // Requires: a call was started, and no event of the channel is running.
+  void reconnect_now();
+
   [[nodiscard]] bool has_connection() const;
   // True if the last attempt to connect has failed for every endpoint.
   [[nodiscard]] bool has_failed() const;

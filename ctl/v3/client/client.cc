@@ -15,6 +15,8 @@ using std::chrono::nanoseconds;
 
 // Servers disconnect clients that ping more often. gRPC's own clients keep to this minimum.
 constexpr nanoseconds kKeepaliveTimeMin = std::chrono::seconds{10};
+// Well below --command-timeout, so that a call does not time out beside a server that is back.
+constexpr nanoseconds kReconnectBackoffMax = std::chrono::seconds{1};
 
 // False for errors that can occur before any attempt to connect, such as an oversized message.
 bool may_be_unreachable(const Error& error) {
@@ -27,6 +29,7 @@ grpc::ChannelOptions channel_options(const ClientConfig& config) {
   options.endpoints = config.endpoints;
   options.tls_server_name = config.tls.server_name;
   options.user_agent = "quoratectl";
+  options.backoff_max = kReconnectBackoffMax;
   if (config.keepalive_time.count() > 0) {
     options.keepalive_time = std::max(config.keepalive_time, kKeepaliveTimeMin);
   }

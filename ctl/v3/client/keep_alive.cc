@@ -15,6 +15,7 @@ namespace {
 constexpr std::chrono::seconds kFirstResponse{1};
 // Calls go round robin, so one of two spare streams avoids the member that has stalled.
 constexpr std::size_t kRenewalStreamsMax = 3;
+constexpr std::chrono::nanoseconds kReconnectPauseMin = std::chrono::milliseconds{100};
 
 Error lease_not_found() {
   return {Code::not_found, client::kLeaseNotFound.text()};
@@ -29,6 +30,7 @@ KeepAlive::KeepAlive(Client& client, std::int64_t lease, std::chrono::seconds tt
       events_{std::move(events)},
       next_{client.loop()},
       spare_{client.loop()},
+      reconnect_{client.loop()},
       no_response_{client.loop()} {
   open();
   expect_response_within(std::max(ttl_, client.config().dial_timeout + kFirstResponse));
@@ -55,12 +57,23 @@ void KeepAlive::open_spare_later() {
   spare_.set(ttl_.count() > 0 ? ttl_ / 10 : kFirstResponse, [this] { open(); });
 }
 
+// An outage of a third of the TTL may begin just when a renewal is due. Then only 1/30 of the TTL
+// remains until `lock --terminate` sends SIGTERM, so an attempt is made twice as often.
+void KeepAlive::reconnect_later() {
+  reconnect_.set(std::max(ttl_ / 60, kReconnectPauseMin), [this] {
+    client_.core().channel().reconnect_now();
+    for (Stream& stream : streams_) stream.call->skip_pause();
+    reconnect_later();
+  });
+}
+
 void KeepAlive::ask(Stream& stream) {
   if (stream.sent) return;
   stream.sent = BootClock::now();
   pb::LeaseKeepAliveRequest request;
   request.set_id(lease_);
   stream.call->send(request);
+  if (!reconnect_.is_set() && no_response_.is_set()) reconnect_later();
 }
 
 void KeepAlive::on_message(Stream& stream, const std::string& bytes) {
@@ -72,6 +85,7 @@ void KeepAlive::on_message(Stream& stream, const std::string& bytes) {
   stream.sent.reset();
   streams_.remove_if([&](const Stream& each) { return &each != &stream; });
   spare_.cancel();
+  reconnect_.cancel();
   ttl_ = std::chrono::seconds{response->ttl()};
   expect_response_within(ttl_);
   next_.set(sent + ttl_ / 3 - BootClock::now(), [this] {
@@ -82,13 +96,17 @@ void KeepAlive::on_message(Stream& stream, const std::string& bytes) {
 }
 
 void KeepAlive::expect_response_within(std::chrono::nanoseconds time) {
-  no_response_.set(time, [this] { events_.failed(no_renewal_response()); });
+  no_response_.set(time, [this] {
+    reconnect_.cancel();
+    events_.failed(no_renewal_response());
+  });
 }
 
 // Takes a copy of the error, which may belong to a stream.
 void KeepAlive::end(Error error) {
   next_.cancel();
   spare_.cancel();
+  reconnect_.cancel();
   no_response_.cancel();
   streams_.clear();
   events_.failed(error);

@@ -12,7 +12,7 @@
 namespace quorate::ctl::v3 {
 
 // Renews the lease whenever a third of its TTL has passed. If a response is late, it also asks the
-// other endpoints. Thread: the client's loop.
+// other endpoints, and reconnects without backoff. Thread: the client's loop.
 class KeepAlive {
  public:
   // Called from the loop.
@@ -35,6 +35,7 @@ class KeepAlive {
 
   void open();
   void open_spare_later();
+  void reconnect_later();
   void ask(Stream& stream);
   void on_message(Stream& stream, const std::string& bytes);
   void expect_response_within(std::chrono::nanoseconds time);
@@ -46,6 +47,7 @@ class KeepAlive {
   Events events_;
   Timer next_;
   Timer spare_;
+  Timer reconnect_;
   Timer no_response_;
   std::list<Stream> streams_;  // the first to respond stays
 };

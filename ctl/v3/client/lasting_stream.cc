@@ -55,6 +55,10 @@ void ReconnectingStream::renew() {
   retry_.set(kLoginInterval, [this] { log_in(); });
 }
 
+void ReconnectingStream::skip_pause() {
+  if (retry_.is_set()) retry_.set(std::chrono::nanoseconds{0}, [this] { log_in(); });
+}
+
 void ReconnectingStream::log_in() {
   if (!client_.core().has_password()) {
     open();

@@ -32,6 +32,8 @@ class ReconnectingStream {
   }
   // Closes this stream and opens another one, with a fresh login.
   void renew();
+  // Ends the pause, if the stream is in one.
+  void skip_pause();
   // Ends the stream if the member has no leader. By default the stream moves to the next member.
   void end_without_leader() { ends_without_leader_ = true; }
   // No more messages until release().

@@ -1,3 +1,4 @@
+#include <csignal>
 #include <cstdlib>
 #include <fcntl.h>
 #include <filesystem>
@@ -20,11 +21,21 @@ void fill_standard_descriptors() {
   }
 }
 
+// A caller may have blocked or ignored SIGCHLD. We would then miss the exit of a child.
+void reset_child_signal() {
+  std::signal(SIGCHLD, SIG_DFL);
+  ::sigset_t signals;
+  ::sigemptyset(&signals);
+  ::sigaddset(&signals, SIGCHLD);
+  ::pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   using namespace quorate::ctl;
   fill_standard_descriptors();
+  reset_child_signal();
   quorate::print_no_parse_errors();
   const std::filesystem::path program = argc > 0 ? argv[0] : "quoratectl";
   std::vector<std::string> words;

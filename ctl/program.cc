@@ -1,6 +1,7 @@
 #include "ctl/program.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <ostream>
 #include <unistd.h>
@@ -63,18 +64,27 @@ Failure with_boolean_advice(Failure failure, const Command& command,
 }
 
 // Flags may follow the arguments, as in etcdctl. But `lock L az vm start --no-wait` must not run
-// the command without its flag. Only etcdctl's own flags are taken from there.
+// the command without its flag, and `lock L df -h` must not print our help and exit with 0.
+// Only etcdctl's own flags are taken from there, with a warning if other programs have them too.
 Outcome<> check_locked_command(const Command& command, const std::vector<std::string>& words,
-                               const std::vector<std::string>& args) {
+                               const std::vector<std::string>& args, std::ostream& err) {
+  static constexpr auto kRefused =
+      std::to_array<std::string_view>({"--wait", "--no-wait", "--terminate", "--stdin", "-h"});
+  static constexpr auto kAmbiguous = std::to_array<std::string_view>(
+      {"--cacert", "--cert", "--debug", "--hex", "--key", "--password", "--user", "-w"});
+  static constexpr const char* kAdvice =
+      "If it is for lock, put it before the command. Otherwise put -- before the command";
   if (command.name() != "lock" || args.size() < 2) return {};
   const auto end = std::ranges::find(words, "--");
   const auto lock = std::find(words.begin(), end, args[0]);
   for (auto word = std::find(lock == end ? end : lock + 1, end, args[1]); word != end; ++word) {
-    const std::string flag = word->substr(0, word->find('='));
-    if (flag != "--wait" && flag != "--no-wait" && flag != "--terminate") continue;
-    return bad_args(flag +
-                    " follows the command. If it is for lock, put it before the command. "
-                    "Otherwise put -- before the command");
+    const std::string flag = word->substr(0, word->starts_with("--") ? word->find('=') : 2);
+    if (std::ranges::count(kRefused, flag) > 0) {
+      return bad_args(flag + " follows the command. " + kAdvice);
+    }
+    if (std::ranges::count(kAmbiguous, flag) > 0) {
+      err << "Warning: the command does not get " << flag << ". " << kAdvice << ".\n";
+    }
   }
   return {};
 }
@@ -140,6 +150,10 @@ int run_program(const std::string& program, std::vector<std::string> words,
   Command& command = *found->command;
   auto parsed = command.parse(found->rest);
   if (!parsed) return run_v2_or_report(usage_failure(command, parsed.error().message));
+  if (const auto checked = check_locked_command(command, found->rest, parsed->positionals, err);
+      !checked) {
+    return report(checked.error(), err);
+  }
   if (parsed->wants_help) {
     out << help_page(command);
     return 0;
@@ -149,10 +163,6 @@ int run_program(const std::string& program, std::vector<std::string> words,
   }
   if (const auto settled = settle_paths(command, parsed->positionals, invocation); !settled) {
     return report(settled.error(), err);
-  }
-  if (const auto checked = check_locked_command(command, found->rest, parsed->positionals);
-      !checked) {
-    return report(checked.error(), err);
   }
   warn_of_ignored_words(command, parsed->positionals, err);
   invocation.separator = parsed->separator;

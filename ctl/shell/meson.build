@@ -4,6 +4,7 @@ ctl_shell_lib = static_library(
   'io/child.cc',
   'command.cc',
   'completion.cc',
+  'io/descendants.cc',
   'io/descriptor_stream.cc',
   'discovery.cc',
   'environment.cc',

@@ -31,6 +31,7 @@ ctl_v3_lib = static_library(
   'commands/lease_keep_alive.cc',
   'commands/check/load_report.cc',
   'commands/lock.cc',
+  'commands/locked_command.cc',
   'commands/make_mirror.cc',
   'commands/member.cc',
   'commands/member_id.cc',

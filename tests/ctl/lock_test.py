@@ -5,15 +5,20 @@
 """
 
 import os
+import shlex
+import shutil
 import signal
 import socket
+import subprocess
 from pathlib import Path
 
-from cluster_case import endpoints, free_port, leader_of, main, needs_etcd, wait_for
+from cluster_case import (ENVIRONMENT, WAIT_SECONDS, endpoints, free_port, leader_of, main,
+                          needs_etcd, wait_for)
 from lock_case import BUSY, IGNORES_SIGTERM, LOST, Background, LockCase, Network
 from support.waiting import paused
 
 LONG, SHORT = "--ttl=600", "--ttl=6"
+MODES = ("", "--terminate")
 
 
 class Locks(LockCase):
@@ -37,6 +42,27 @@ class Locks(LockCase):
 
     def await_no_job(self):
         wait_for("the job's processes are gone", lambda: not self.is_any_job_running())
+
+    def cron(self, line, flags=""):
+        """Runs a line with an empty pipe as its input, as cron does. $LOCK runs a command under
+        `lock`, or under flock if `flags` is None. Returns the output, and keeps the errors."""
+        lock = "flock --close file" if flags is None else (
+            f"{shlex.join([self.quoratectl, *self.at])} lock {LONG} {flags} L --")
+        done = subprocess.run(["sh", "-c", line.replace("$LOCK", lock)], input="", text=True,
+                              capture_output=True, check=False, timeout=WAIT_SECONDS,
+                              cwd=self.directory, env=ENVIRONMENT)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.stderr = done.stderr
+        return done.stdout
+
+    def restart_after_attempts(self, count):
+        """The server is down until clients have tried to connect so many times."""
+        self.server.kill()
+        with socket.create_server((self.server.host, self.server.port)) as listener:
+            listener.settimeout(WAIT_SECONDS)
+            for _ in range(count):
+                listener.accept()[0].close()
+        self.server.start()
 
     def check_giving_up(self):
         holder = self.job("holder", *self.at, LONG, "--no-wait", "--terminate").await_start()
@@ -100,6 +126,7 @@ class Locks(LockCase):
         for line, status in (("--terminate L", 128), ("--wait=1 --no-wait L true", 128),
                              ("--wait=-1 L true", 1), ("--wait= L true", 1),
                              ("L echo --no-wait", 128), ("L echo a --wait=5 -- b", 128),
+                             ("--stdin L", 128), ("L cat --stdin", 128), ("L df -h", 128),
                              ("-w 60 L true", 4)):
             self.ctl(f"--endpoints=127.0.0.1:{free_port()}", "lock", *line.split(), status=status)
         self.assertIn("use --wait", self.stderr)
@@ -190,7 +217,7 @@ class Locks(LockCase):
         holder = self.job("holder", *self.at, LONG, "--terminate",
                           prelude="timeout 600 sleep 600 &")
         holder.await_start().finish()
-        holder.expect(0, "left processes running")
+        holder.expect(255, "left processes running")
         self.assertFalse(self.is_any_job_running())
 
     def test_terminate_outlives_quoratectl(self):
@@ -226,6 +253,151 @@ class Locks(LockCase):
         holder.expect(255, "signal: terminated")
         self.assertEqual(self.queue(), [])
 
+    def test_a_command_inherits_what_it_does_under_flock(self):
+        self.start()
+        ignored = "sh -c 'for s in %s; do kill -$s $$; done; echo alive'"
+        for line, modes in (
+                ("seq 100000 | $LOCK cksum", MODES),
+                ("seq 3 >in; $LOCK sh -c 'cat; cat <&7' <in 7<in", MODES),
+                ("$LOCK find /proc/self/fd/ -lname 'socket:*' -o -lname 'anon_inode:*'", MODES),
+                ("env --block-signal=CHLD $LOCK echo ran", MODES),
+                ("env --ignore-signal=CHLD $LOCK echo ran", MODES),
+                ("env --block-signal=USR1 $LOCK grep SigBlk /proc/self/status", [""]),
+                ("trap '' HUP QUIT PIPE; $LOCK " + ignored % "HUP QUIT PIPE", MODES),
+                ("trap '' INT TERM; $LOCK " + ignored % "INT TERM", [""])):
+            expected = self.cron(line, None)
+            for mode in modes:
+                self.assertEqual((self.cron(line, f"--stdin {mode}"), self.stderr), (expected, ""),
+                                 f"{mode} {line}")
+
+    def test_the_command_of_a_watch_gets_no_connection(self):
+        self.start()
+        self.server.put("a", "1")
+        listing = self.ctl(*self.at, "watch", "a", "--rev=1", "--", "sh", "-c",
+                           "ls -l /proc/self/fd; exit 1", status=1)
+        self.assertIn("0 -> /dev/null", listing)
+        self.assertNotIn("socket:", listing)
+
+    def test_dropped_input_is_reported_and_left_unread(self):
+        self.start()
+        self.cron("seq 2 >in; mkfifo go sent")
+        for mode in MODES:
+            for line, output, warnings in (
+                    ("$LOCK cat", "", 0), ("$LOCK cat </dev/null", "", 0), ("$LOCK cat <in", "", 1),
+                    ("cat in | while read n; do $LOCK cat; echo $n; done", "1\n2\n", 1),
+                    ("(cat go in; : >sent) | $LOCK sh -c ': >go; cat sent -'", "", 1)):
+                self.assertEqual(self.cron(line, mode), output)
+                self.assertEqual(self.stderr.count("--stdin"), warnings, line)
+
+    def test_the_input_may_begin_with_a_password(self):
+        self.start()
+        self.enable_auth(self.server)
+        self.assertEqual(self.cron("printf 'pw\\ndata\\n' | $LOCK cat", "--stdin --user=root"),
+                         "Password: \ndata\n")
+
+    def test_a_flag_that_the_command_loses_is_reported(self):
+        self.start()
+        self.assertEqual(self.ctl("lock", "L", "echo", "a", "--hex", LONG, *self.at), "a\n")
+        self.assertRegex(self.stderr, "^Warning: the command does not get --hex.*\n$")
+
+    def test_a_foreign_key_in_the_queue_is_named(self):
+        self.start()
+        self.server.put("backup/last-run", "today")
+        named = '"backup/last-run", which has no lease'
+        waiters = []
+        for words in (["lock", LONG, "backup"], ["elect", "backup", "me"]):
+            self.ctl(*self.at, "lock", "--no-wait", LONG, "backup", "true", status=BUSY)
+            self.assertEqual(self.stderr.count(named), 1, self.stderr)
+            waiters.append(Background(self, words[0], *self.at, *words))
+            waiters[-1].await_text(named)
+        self.delete("backup/last-run")
+        waiters[0].await_text(self.queue("backup")[0])
+        self.job("nested", *self.at, LONG).await_start()
+        self.ctl(*self.at, "lock", "--no-wait", LONG, "jobs", "true", status=BUSY)
+        self.assertIn('the key "jobs/nightly/', self.stderr)
+        self.assertNotIn("no lease", self.stderr)
+
+    def test_a_holder_reconnects_without_backoff(self):
+        self.start()
+        holder = self.job("holder", *self.at, "--ttl=30", "--terminate").await_start()
+        self.restart_after_attempts(25)  # at one a second, SIGTERM would come first
+        holder.finish()
+        holder.expect(0)
+
+    def test_a_call_reconnects_within_its_timeout(self):
+        self.start()
+        self.server.kill()
+        waiter = Background(self, "waiter", *self.at, "lock", "--no-wait", LONG, "L", "true")
+        self.restart_after_attempts(14)
+        waiter.expect(0)
+
+    def check_other_session(self, wrapper):
+        """`wrapper` runs a shell's line in a new session."""
+        self.start()
+        work = "echo working; read line <&8"
+        for name, status in (("lost", LOST), ("stopped", 255), ("unsupervised", 255)):
+            holder = self.job(name, *self.at, LONG, "--terminate",
+                              prelude=f"echo $PPID; {wrapper} '({work}); :'")
+            holder.await_text("working")
+            if name == "lost":
+                self.delete(*self.queue())
+            elif name == "stopped":
+                holder.process.terminate()
+            else:
+                os.kill(int(holder.said().split()[0]), signal.SIGKILL)
+            holder.expect(status)
+            self.assertFalse(self.is_any_job_running(), name)
+        self.job("leftover", *self.at, LONG, "--terminate",
+                 prelude=f"{wrapper} '({work}) &'; exit").expect(255, "were terminated")
+        self.assertFalse(self.is_any_job_running())
+
+    def test_terminate_reaches_another_session(self):
+        self.check_other_session("setsid sh -c")
+
+    def test_terminate_reaches_a_job_under_su(self):
+        if os.getuid() != 0 or not shutil.which("su"):
+            self.skipTest("needs root and su")
+        self.check_other_session("su -s /bin/sh nobody -c")
+
+    def test_processes_that_outlive_the_lock_are_reported(self):
+        self.start()
+        work = """sh -c ': >$0.up; read line <&8' $1 & until [ -e $1.up ]; do :; done; exit"""
+        for name, flags, prelude in (("plain", [], work),
+                                     ("daemon", ["--terminate"], f"setsid {work}")):
+            holder = self.job(name, *self.at, LONG, *flags, prelude=prelude)
+            holder.expect(0, 'go on without lock "jobs/nightly"')
+            self.assertTrue(self.is_any_job_running())
+            holder.finish()
+            self.await_no_job()
+
+    def test_a_job_that_we_stopped_is_no_success(self):
+        self.start()
+        prelude = "trap 'exit 0' TERM HUP USR1; : >$1.started; while :; do :; done"
+        for number, status in ((signal.SIGTERM, -signal.SIGTERM), (signal.SIGHUP, -signal.SIGHUP),
+                               (signal.SIGUSR1, 0)):
+            holder = self.job(number.name, *self.at, LONG, "--terminate", prelude=prelude)
+            holder.await_start().process.send_signal(number)
+            holder.expect(status)
+            self.assertEqual(self.queue(), [])
+        holder = self.job("lost", *self.at, LONG, "--terminate", prelude=prelude).await_start()
+        self.delete(*self.queue())
+        holder.expect(LOST)
+
+    def test_a_signal_does_not_part_a_job_from_its_lock(self):
+        self.start()
+        holder = self.job("holder", *self.at, LONG, prelude="trap '' HUP").await_start()
+        holder.process.send_signal(signal.SIGPIPE)
+        for number in (signal.SIGHUP, signal.SIGUSR1, signal.SIGTERM):
+            holder.process.send_signal(number)
+            holder.await_text(f"got {number.name}")
+        self.assertEqual(len(self.queue()), 1)
+        holder.finish()
+        holder.expect(-signal.SIGHUP)  # `lock` leads its session here, and so has passed it on
+        holder = self.job("hung-up", *self.at, LONG).await_start()
+        holder.process.send_signal(signal.SIGHUP)
+        holder.expect(255, "signal: hangup")
+        self.assertEqual(self.queue(), [])
+
     def test_ipv6(self):
         try:
             socket.create_server(("::1", 0), family=socket.AF_INET6).close()
@@ -242,4 +414,6 @@ class Locks(LockCase):
 
 
 if __name__ == "__main__":
+    signal.signal(signal.SIGHUP, signal.SIG_DFL)  # `lock` passes an ignored signal on
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     main(side_by_side=True)

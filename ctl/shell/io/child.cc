@@ -13,11 +13,10 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
+#include "ctl/shell/io/interruption.h"
 
 namespace quorate::ctl {
 namespace {
-
-constexpr int kStatusOfSignal = 255;
 
 std::vector<char*> pointers(std::vector<std::string>& texts) {
   std::vector<char*> all;
@@ -88,12 +87,14 @@ ChildEnd end_of(int wait_status) {
 }
 
 int start_program(std::vector<std::string> words, std::vector<std::string> variables,
-                  NewSession new_session, int& process) {
+                  ChildInput input, NewSession new_session, int& process) {
   const auto argv = pointers(words);
   const auto envp = pointers(variables);
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  if (input == ChildInput::empty) {
+    posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  }
   posix_spawnattr_t attributes;
   posix_spawnattr_init(&attributes);
   if (new_session == NewSession::yes) {
@@ -109,6 +110,17 @@ int start_program(std::vector<std::string> words, std::vector<std::string> varia
   return error;
 }
 
+int inheritable_copy(int descriptor) {
+  static constexpr int kBeyondScripts = 10;  // scripts redirect the descriptors up to 9
+  return ::fcntl(descriptor, F_DUPFD, kBeyondScripts);
+}
+
+std::vector<int> fatal_signals() {
+  std::vector<int> signals{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2, SIGALRM, SIGPIPE};
+  std::erase_if(signals, is_ignored);
+  return signals;
+}
+
 void set_variable(std::vector<std::string>& variables, const std::string& name,
                   const std::string& value) {
   std::erase_if(variables, [&](const std::string& each) { return each.starts_with(name + '='); });
@@ -116,9 +128,9 @@ void set_variable(std::vector<std::string>& variables, const std::string& name,
 }
 
 Child::Child(EventLoop& loop, const std::vector<std::string>& words,
-             const std::vector<std::string>& variables)
+             const std::vector<std::string>& variables, ChildInput input)
     : death_{loop, {SIGCHLD}, [this](int) { look(); }} {
-  const int error = start_program(words, variables, NewSession::no, process_);
+  const int error = start_program(words, variables, input, NewSession::no, process_);
   if (error != 0) end_ = not_started(words[0], error);
 }
 

@@ -9,6 +9,10 @@
 
 namespace quorate::ctl {
 
+inline constexpr int kStatusOfSignal = 255;
+// Processes may outlive a program by this long, as a `tee` does that writes the last lines.
+inline constexpr std::chrono::seconds kLeftoverTime{1};
+
 // How a program ended. `error` is empty on success. Otherwise it has the words of Go's os/exec:
 // "exit status 7", "signal: killed", `exec: "nosuch": executable file not found in $PATH`.
 struct ChildEnd {
@@ -19,11 +23,18 @@ struct ChildEnd {
 [[nodiscard]] ChildEnd end_of(int wait_status);
 [[nodiscard]] ChildEnd not_started(const std::string& program, int error);
 
-// Starts words[0], looked up in PATH, with our outputs and an empty input. `variables` are its
-// environment. Sets `process`, or returns an errno. A new session has no controlling terminal.
+// Starts words[0], looked up in PATH, with our outputs. `variables` are its environment. Sets
+// `process`, or returns an errno. A new session has no controlling terminal, and blocks no signal.
+enum class ChildInput : bool { empty, inherited };
 enum class NewSession : bool { no, yes };
 [[nodiscard]] int start_program(std::vector<std::string> words, std::vector<std::string> variables,
-                                NewSession new_session, int& process);
+                                ChildInput input, NewSession new_session, int& process);
+
+// Returns a copy of the descriptor that programs inherit, or -1.
+[[nodiscard]] int inheritable_copy(int descriptor);
+
+// The usual signals that would end this process before its child, except the ignored ones.
+[[nodiscard]] std::vector<int> fatal_signals();
 
 // Sets a variable in a list of "NAME=value", replacing any earlier value.
 void set_variable(std::vector<std::string>& variables, const std::string& name,
@@ -34,7 +45,7 @@ class Child {
  public:
   // See start_program(). If the program cannot be started, end() is set at once.
   Child(EventLoop& loop, const std::vector<std::string>& words,
-        const std::vector<std::string>& variables);
+        const std::vector<std::string>& variables, ChildInput input = ChildInput::empty);
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
 

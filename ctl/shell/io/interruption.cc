@@ -19,6 +19,11 @@ void end_by(int signal) {
   std::_Exit(128 + signal);  // reached only if the signal is blocked
 }
 
+bool is_ignored(int signal) {
+  struct sigaction now {};
+  return ::sigaction(signal, nullptr, &now) == 0 && now.sa_handler == SIG_IGN;
+}
+
 Interruption::Interruption() {
   interrupted_by = 0;
   for (std::size_t i = 0; i < kSignals.size(); ++i) {

@@ -10,6 +10,8 @@ namespace quorate::ctl {
 // then see the cause.
 [[noreturn]] void end_by(int signal);
 
+[[nodiscard]] bool is_ignored(int signal);
+
 // Catches the signals as long as it lives, except those that the process was started to ignore. For
 // commands without an event loop; the others use StopSignals. Only one may exist at a time.
 class Interruption {

@@ -3,8 +3,10 @@
 
 #include <csignal>
 #include <optional>
+#include <vector>
 
 #include "common/sys/event_loop.h"
+#include "ctl/shell/io/interruption.h"
 
 namespace quorate::ctl {
 
@@ -22,16 +24,23 @@ class StopSignals {
   [[nodiscard]] bool has_come() const { return number_ != 0; }
   [[nodiscard]] int number() const { return number_; }  // the last signal; 0 = none
 
+  // Undoes Ignored::taken, so that a child inherits what this process has inherited.
+  void ignore_again() const {
+    for (const int signal : were_ignored_) std::signal(signal, SIG_IGN);
+  }
+
  private:
   void take(EventLoop& loop, int signal, Ignored ignored, std::optional<SignalWatch>& watch) {
-    struct sigaction now {};
-    ::sigaction(signal, nullptr, &now);
-    if (ignored == Ignored::left && now.sa_handler == SIG_IGN) return;
+    if (is_ignored(signal)) {
+      if (ignored == Ignored::left) return;
+      were_ignored_.push_back(signal);
+    }
     watch.emplace(loop, std::initializer_list<int>{signal},
                   [this](int number) { number_ = number; });
   }
 
   int number_ = 0;
+  std::vector<int> were_ignored_;
   std::optional<SignalWatch> interrupt_;
   std::optional<SignalWatch> termination_;
 };

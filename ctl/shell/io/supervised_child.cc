@@ -5,14 +5,14 @@
 #include <atomic>
 #include <cerrno>
 #include <csignal>
-#include <cstdlib>
 #include <fcntl.h>
-#include <filesystem>
 #include <new>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#include "ctl/shell/io/descendants.h"
 
 namespace quorate::ctl {
 
@@ -23,27 +23,38 @@ struct Supervision {
   std::atomic<int> leader{};  // the program's process, process group and session
   std::atomic<int> start_error{};
   std::atomic<int> wait_status{};
+  std::atomic<int> stop_signal{};
+  std::atomic<bool> has_left_daemons{};
 };
 
 namespace {
 
 // The supervisor notices within this time that its parent is gone, or that the machine has resumed.
 constexpr std::chrono::milliseconds kSupervisorTick{50};
-// Processes may outlive the program by this long, as a `tee` does that writes the last lines.
-constexpr std::chrono::seconds kLeftoverTime{1};
 
-// Signals every process of the session once. False if it has none.
-bool signal_session(int leader, int signal) {
-  bool has_process = ::kill(-leader, signal) == 0 || errno == EPERM;
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry{"/proc", error}, end; !error && entry != end;
-       entry.increment(error)) {
-    const int process = std::atoi(entry->path().filename().c_str());
-    if (process <= 0 || ::getsid(process) != leader || ::getpgid(process) == leader) continue;
-    has_process = true;
-    ::kill(process, signal);
+// Signals every process of the program once. A signal to its group also reaches a process that is
+// just being forked, and needs no /proc. But the ID of an empty group may have been reused.
+void signal_program(int leader, int signal) {
+  const auto processes = descendants();
+  if (processes.empty() || std::ranges::count(processes, leader, &Descendant::group) > 0) {
+    ::kill(-leader, signal);
   }
-  return has_process;
+  for (const Descendant& process : processes) {
+    if (process.group != leader) ::kill(process.id, signal);
+  }
+}
+
+// Kills the processes that a killed supervisor has left to this one, and waits for them.
+void kill_orphans(int leader) {
+  if (leader > 0) ::kill(-leader, SIGKILL);
+  for (bool has_reaped = true; has_reaped;) {
+    auto processes = descendants();
+    std::erase_if(processes, [](const Descendant& each) { return ::kill(each.id, SIGKILL) != 0; });
+    has_reaped = false;
+    for (const Descendant& process : processes) {
+      if (::waitpid(process.id, nullptr, 0) > 0 || errno == EINTR) has_reaped = true;
+    }
+  }
 }
 
 // Runs in the forked process, with all signals blocked.
@@ -52,40 +63,59 @@ class Supervisor {
   Supervisor(Supervision& shared, int parent, std::chrono::nanoseconds grace)
       : shared_{shared}, parent_{parent}, grace_{grace} {}
 
-  // Returns when the program's session is empty.
-  void run(const std::vector<std::string>& words, const std::vector<std::string>& variables) {
+  // Returns when the program's processes have ended, or only daemons are left.
+  void run(const std::vector<std::string>& words, const std::vector<std::string>& variables,
+           ChildInput input) {
     ::setsid();  // out of reach of the terminal, and of signals to the parent's process group
     ::prctl(PR_SET_NAME, "lock-supervisor");
-    ::prctl(PR_SET_CHILD_SUBREAPER, 1);  // a zombie would count as a process of the session
-    shared_.start_error = start(words, variables);
+    ::prctl(PR_SET_CHILD_SUBREAPER, 1);  // orphans stay our descendants
+    shared_.start_error = start(words, variables, input);
     if (shared_.start_error != 0) return;
-    for (reap(); !has_exited_ || signal_session(leader_, 0); reap()) wait(enforce_deadline());
+    while (reap() && !shared_.has_left_daemons) wait(enforce_deadline());
   }
 
  private:
   // The program inherits the reading end of a pipe, and only the supervisor has the writing end. If
   // the supervisor is killed, the kernel sends SIGKILL to the program's group (fcntl(2), F_SETSIG).
-  int start(const std::vector<std::string>& words, const std::vector<std::string>& variables) {
-    static constexpr int kBeyondScripts = 10;  // scripts redirect the descriptors up to 9
+  int start(const std::vector<std::string>& words, const std::vector<std::string>& variables,
+            ChildInput input) {
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0) return errno;
-    const int inherited = ::fcntl(ends[0], F_DUPFD, kBeyondScripts);
-    if (const int error = start_program(words, variables, NewSession::yes, leader_)) return error;
+    inherited_ = inheritable_copy(ends[0]);
+    const int error = start_program(words, variables, input, NewSession::yes, leader_);
+    if (error != 0) return error;
     shared_.leader = leader_;
-    ::fcntl(inherited, F_SETOWN, -leader_);
-    ::fcntl(inherited, F_SETSIG, SIGKILL);
-    ::fcntl(inherited, F_SETFL, O_ASYNC);
+    ::fcntl(inherited_, F_SETOWN, -leader_);
+    ::fcntl(inherited_, F_SETSIG, SIGKILL);
+    ::fcntl(inherited_, F_SETFL, O_ASYNC);
     return 0;
   }
 
-  void reap() {
-    int status = 0;
-    for (int process = 0; (process = ::waitpid(-1, &status, WNOHANG)) > 0;) {
+  // False if no child is left.
+  bool reap() {
+    for (;;) {
+      int status = 0;
+      const int process = ::waitpid(-1, &status, WNOHANG);
+      if (process <= 0) return process == 0;
       if (process != leader_) continue;
       shared_.wait_status = status;
       has_exited_ = true;
       limit_ = std::min(limit_, BootClock::now() + kLeftoverTime + grace_);
     }
+  }
+
+  // A script may start a service, or an agent of ssh or gpg. Such a daemon has left the program's
+  // session. It either leads its own or, after a double fork, has closed the inherited descriptors
+  // (daemon(7)). The worker of `su -c 'worker &'` has done neither.
+  [[nodiscard]] bool has_left_only_daemons() const {
+    const int status = shared_.wait_status;
+    if (!has_exited_ || WIFSIGNALED(status) || shared_.stop_signal != 0) return false;
+    const auto is_worker = [this](const Descendant& each) {
+      return each.session == leader_ || (each.parent == ::getpid() && each.session != each.id &&
+                                         shares_descriptor(each.id, inherited_));
+    };
+    return ::kill(-leader_, 0) != 0 && errno == ESRCH &&
+           std::ranges::none_of(descendants(), is_worker);
   }
 
   // Returns the time until the next signal is due.
@@ -96,28 +126,39 @@ class Supervisor {
     const BootTime deadline = std::min(limit_, BootTime{BootTime::duration{shared_.deadline}});
     if (shared_.termination == Termination::none) {
       if (now < deadline - grace_) return deadline - grace_ - now;
+      shared_.has_left_daemons = has_left_only_daemons();
+      if (shared_.has_left_daemons) return {};
       shared_.termination = has_exited_ ? Termination::leftovers : Termination::deadline;
-      if (now < deadline) signal_session(leader_, SIGTERM);
+      if (now < deadline) signal_program(leader_, SIGTERM);
       if (::getppid() == parent_) ::kill(parent_, SIGCHLD);
     }
     limit_ = deadline;
     if (now < deadline) return deadline - now;
-    signal_session(leader_, SIGKILL);
+    signal_program(leader_, SIGKILL);
     return kSupervisorTick;
   }
 
   void wait(std::chrono::nanoseconds time) const {
     ::sigset_t signals;
     ::sigemptyset(&signals);
-    for (const int signal : {SIGCHLD, SIGINT, SIGTERM}) ::sigaddset(&signals, signal);
+    ::sigaddset(&signals, SIGCHLD);
+    for (const int signal : passed_on_) ::sigaddset(&signals, signal);
     const ::timespec timeout{0, std::min<std::chrono::nanoseconds>(time, kSupervisorTick).count()};
     const int signal = ::sigtimedwait(&signals, nullptr, &timeout);
-    if (signal == SIGINT || signal == SIGTERM) ::kill(-leader_, signal);
+    if (signal <= 0 || signal == SIGCHLD || signal == SIGPIPE) return;
+    if (signal != SIGUSR1 && signal != SIGUSR2) {
+      shared_.stop_signal = signal;
+      ::kill(-leader_, signal);
+    } else if (!has_exited_) {
+      ::kill(leader_, signal);  // would kill the children of a program that handles it
+    }
   }
 
   Supervision& shared_;
   const int parent_;
   const std::chrono::nanoseconds grace_;
+  const std::vector<int> passed_on_ = fatal_signals();
+  int inherited_ = -1;
   int leader_ = 0;
   bool has_exited_ = false;
   BootTime limit_ = BootTime::max();  // a later deadline does not count
@@ -132,18 +173,18 @@ Supervision* map_supervision() {
 }  // namespace
 
 SupervisedChild::SupervisedChild(EventLoop& loop, const std::vector<std::string>& words,
-                                 const std::vector<std::string>& variables, BootTime deadline,
-                                 std::chrono::nanoseconds grace)
+                                 const std::vector<std::string>& variables, ChildInput input,
+                                 BootTime deadline, std::chrono::nanoseconds grace)
     : program_{words[0]},
       shared_{map_supervision()},
-      signals_{loop, {SIGCHLD, SIGINT, SIGTERM}, [this](int signal) {
-                 signal == SIGCHLD ? look() : signal_supervisor(signal);
-               }} {
+      death_{loop, {SIGCHLD}, [this](int) { look(); }},
+      signals_{loop, fatal_signals(), [this](int signal) { signal_supervisor(signal); }} {
   if (shared_ == nullptr) {
     end_ = not_started(program_, ENOMEM);
     return;
   }
   shared_->deadline = deadline.time_since_epoch().count();
+  ::prctl(PR_SET_CHILD_SUBREAPER, 1);  // for kill_orphans()
   const int parent = ::getpid();
   ::sigset_t all;
   ::sigset_t before;
@@ -151,7 +192,7 @@ SupervisedChild::SupervisedChild(EventLoop& loop, const std::vector<std::string>
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
   supervisor_ = ::fork();
   if (supervisor_ == 0) {
-    Supervisor{*shared_, parent, grace}.run(words, variables);
+    Supervisor{*shared_, parent, grace}.run(words, variables, input);
     ::_exit(0);
   }
   if (supervisor_ < 0) end_ = not_started(program_, errno);
@@ -172,6 +213,14 @@ SupervisedChild::Termination SupervisedChild::termination() const {
   return shared_ == nullptr ? Termination::none : shared_->termination.load();
 }
 
+int SupervisedChild::stop_signal() const {
+  return shared_ == nullptr ? 0 : shared_->stop_signal.load();
+}
+
+bool SupervisedChild::has_left_daemons() const {
+  return shared_ != nullptr && shared_->has_left_daemons;
+}
+
 void SupervisedChild::signal_supervisor(int signal) const {
   if (!end_) ::kill(supervisor_, signal);
 }
@@ -180,7 +229,7 @@ void SupervisedChild::look() {
   int status = 0;
   if (end_ || ::waitpid(supervisor_, &status, WNOHANG) != supervisor_) return;
   if (status != 0) {  // the supervisor was killed
-    if (shared_->leader > 0) signal_session(shared_->leader, SIGKILL);
+    kill_orphans(shared_->leader);
     end_ = end_of(status);
   } else if (shared_->start_error != 0) {
     end_ = not_started(program_, shared_->start_error);

@@ -3,7 +3,8 @@
 //   this process --forks--> supervisor --starts--> the program, as the leader of a new session
 //
 // The supervisor is a process of its own, so it acts even if this one is stopped, blocked or
-// killed. It signals the whole session, because `timeout` and shells open further process groups.
+// killed. It signals all its descendants, because `timeout` and shells open further process groups,
+// and `su` a further session.
 #pragma once
 
 #include "ctl/shell/io/boot_clock.h"
@@ -16,10 +17,10 @@ struct Supervision;
 // Thread: the loop's thread.
 class SupervisedChild {
  public:
-  // Starts the program like Child. Its session gets SIGKILL at `deadline`, and SIGTERM `grace`
-  // earlier. SIGINT and SIGTERM to this process are passed on to the program's process group.
+  // Starts the program like Child. Its processes get SIGKILL at `deadline`, and SIGTERM `grace`
+  // earlier. The fatal_signals(), except SIGPIPE, are passed on to the program.
   SupervisedChild(EventLoop& loop, const std::vector<std::string>& words,
-                  const std::vector<std::string>& variables, BootTime deadline,
+                  const std::vector<std::string>& variables, ChildInput input, BootTime deadline,
                   std::chrono::nanoseconds grace);
   ~SupervisedChild();
   SupervisedChild(const SupervisedChild&) = delete;
@@ -28,14 +29,18 @@ class SupervisedChild {
   // After SIGTERM, the deadline only moves closer.
   void set_deadline(BootTime deadline);
 
-  // Why the session got SIGTERM or SIGKILL. A change wakes the loop.
+  // Why the processes got SIGTERM or SIGKILL. A change wakes the loop.
   enum class Termination : int {
     none,
     deadline,
-    leftovers,  // the program had exited, and other processes of its session ran on
+    leftovers,  // the program had exited, and its other processes ran on
   };
   [[nodiscard]] Termination termination() const;
-  // Set once the program and all other processes of its session have ended.
+  // The last signal that was passed on and asks the program to stop; 0 = none.
+  [[nodiscard]] int stop_signal() const;
+  // True if the program has exited by itself, and left only daemons. These keep running.
+  [[nodiscard]] bool has_left_daemons() const;
+  // Set once the program and its other processes have ended.
   [[nodiscard]] const std::optional<ChildEnd>& end() const { return end_; }
 
  private:
@@ -46,6 +51,7 @@ class SupervisedChild {
   Supervision* shared_;  // memory that the supervisor shares; null if there is none
   int supervisor_ = -1;
   std::optional<ChildEnd> end_;
+  SignalWatch death_;
   SignalWatch signals_;
 };
 

@@ -1,10 +1,12 @@
 #include "ctl/v3/client/place.h"
 
 #include <algorithm>
+#include <ostream>
 
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "common/text/go_text.h"
 #include "ctl/v3/client/error_text.h"
 #include "ctl/v3/client/key_range.h"
 
@@ -12,6 +14,10 @@ namespace quorate::ctl::v3 {
 namespace {
 
 constexpr std::chrono::milliseconds kWatchAgainPause{500};
+
+std::string queue_key(const std::string& prefix, std::int64_t lease) {
+  return fmt::format("{}{:x}", prefix, static_cast<std::uint64_t>(lease));
+}
 
 bool has_deletion(const pb::WatchResponse& response) {
   return std::ranges::any_of(response.events(), [](const mvccpb::Event& event) {
@@ -36,7 +42,7 @@ Place::Place(Client& client, const Session& session, const std::string& name)
     : client_{client},
       session_{session},
       prefix_{name + '/'},
-      key_{fmt::format("{}{:x}", prefix_, static_cast<std::uint64_t>(session.lease()))},
+      key_{queue_key(prefix_, session.lease())},
       pause_{client.loop()} {}
 
 // A key that is in the queue already keeps its position, so the transaction may be repeated.
@@ -64,25 +70,47 @@ Outcome<> Place::enter(const std::string& value, Deadline deadline) {
   }
   const pb::RangeResponse& first = response->responses(1).response_range();
   is_first_ = first.kvs().empty() || first.kvs(0).create_revision() == created_;
+  if (!is_first_) note_ahead(first.kvs(0));
   watch_key(revision_);
   return {};
 }
 
-Outcome<> Place::wait() {
+Outcome<> Place::wait(std::ostream* warnings) {
   if (is_first_) return {};
   pb::RangeRequest before = one_below(prefix_, Created::last);
   before.set_max_create_revision(created_ - 1);
-  for (;;) {
+  for (std::string warned;;) {
     const auto found = client_.call(rpc::kRange, before, std::nullopt);
     if (!found) return failure(found.error());
     revision_ = found->header().revision();
     if (found->kvs().empty()) break;
-    if (auto gone = wait_for_deletion(found->kvs(0).key(), revision_); !gone) return gone;
+    const mvccpb::KeyValue& ahead = found->kvs(0);
+    note_ahead(ahead);
+    if (warnings != nullptr && foreign_ && warned != foreign_->key()) {
+      warned = foreign_->key();
+      *warnings << "Warning: waiting for " << foreign_key_text() << ".\n";
+    }
+    if (auto gone = wait_for_deletion(ahead.key(), revision_); !gone) return gone;
+    if (foreign_ && foreign_->key() == ahead.key()) foreign_.reset();
   }
   // Our own key may be gone by now, and its watch may lag.
   if (const auto own = read_key(); !own) return own.error();
   is_first_ = true;
   return {};
+}
+
+// A foreign key is not skipped: etcd's clients wait for it, and it may be another lock's holder.
+void Place::note_ahead(const mvccpb::KeyValue& ahead) {
+  if (ahead.lease() == 0 || ahead.key() != queue_key(prefix_, ahead.lease())) foreign_ = ahead;
+}
+
+std::string Place::foreign_key_text() const {
+  if (!foreign_) return {};
+  const bool expires = foreign_->lease() != 0;
+  return fmt::format("the key {}{}. Every key below {} counts as a holder, so {}use another name",
+                     go_quoted(foreign_->key()),
+                     expires ? "" : ", which has no lease and never expires", go_quoted(prefix_),
+                     expires ? "" : "move the key or ");
 }
 
 Outcome<> Place::wait_for_deletion(const std::string& key, std::int64_t after_revision) {

@@ -26,7 +26,8 @@ class Place {
   // Puts the key, with the session's lease, and watches it from then on.
   Outcome<> enter(const std::string& value, Deadline deadline);
   // Waits until the place is first in the queue. Fails if the client is interrupted.
-  Outcome<> wait();
+  // Names each foreign key in the way on `warnings`, which may be null.
+  Outcome<> wait(std::ostream* warnings);
   // Waits until the lease has at least half of its TTL left. Fails likewise.
   Outcome<> await_renewal();
   // Shows the key, and waits until the client is interrupted. Fails as soon as another place may
@@ -43,6 +44,9 @@ class Place {
   [[nodiscard]] bool has_failed() const;
   [[nodiscard]] std::string failure_text() const;
 
+  // Describes a key that is ahead in the queue, but is not NAME/LEASE. Empty if none is known.
+  [[nodiscard]] std::string foreign_key_text() const;
+
   [[nodiscard]] const std::string& key() const { return key_; }
   // The store's revision when the place became first in the queue.
   [[nodiscard]] std::int64_t revision() const { return revision_; }
@@ -50,6 +54,7 @@ class Place {
  private:
   Outcome<pb::RangeResponse> read_key();
   void note_key(const pb::RangeResponse& found);
+  void note_ahead(const mvccpb::KeyValue& ahead);
   void watch_key(std::int64_t after_revision);
   void watch_key_again();
   Outcome<> wait_for_deletion(const std::string& key, std::int64_t after_revision);
@@ -64,6 +69,7 @@ class Place {
   bool is_first_ = false;
   bool is_deleted_ = false;
   bool is_overdue_ = false;  // hold() has seen the session's expiry pass
+  std::optional<mvccpb::KeyValue> foreign_;
   std::optional<Watcher> watcher_;
   Timer pause_;                               // before watch_key_again() reads the key
   std::unique_ptr<client::Pending> reading_;  // that read

@@ -150,7 +150,7 @@ Outcome<> Elect::campaign(Context& context, Client& client, const std::string& n
   Place place{client, **session, name};
   client.interrupt_when([&] { return signals.has_come() || place.has_failed(); });
   const Outcome<> entered = place.enter(proposal, std::nullopt);
-  Outcome<> done = entered ? place.wait() : entered;
+  Outcome<> done = entered ? place.wait(&context.err()) : entered;
   const auto print = [&](const pb::RangeResponse& key) {
     auto printed = context.printer().get(key);
     context.out().flush();

@@ -5,126 +5,14 @@
 
 #include "common/text/go_text.h"
 #include "ctl/shell/io/stop_signals.h"
-#include "ctl/shell/io/supervised_child.h"
 #include "ctl/shell/text/typed_seconds.h"
 #include "ctl/v3/client/place.h"
 #include "ctl/v3/commands/commands.h"
+#include "ctl/v3/commands/locked_command.h"
 #include "ctl/v3/context.h"
 
 namespace quorate::ctl::v3 {
 namespace {
-
-// `lock` passes on its command's status, so its own are far from the usual ones.
-constexpr int kExitLockBusy = 75;  // EX_TEMPFAIL in sysexits.h
-constexpr int kExitLockLost = 76;
-
-// The time from SIGTERM to SIGKILL, at most, once the next holder may be running already.
-constexpr std::chrono::seconds kGraceAfterLoss{1};
-
-// Runs a command while the lock is held, and reports at once if the lock may be lost.
-class LockedCommand {
- public:
-  LockedCommand(Context& context, const Session& session, Place& place, const std::string& name)
-      : context_{context}, session_{session}, place_{place}, lock_{"lock " + go_quoted(name)} {}
-
-  ChildEnd run(const std::vector<std::string>& words);
-  ChildEnd run_supervised(const std::vector<std::string>& words);
-  // Releases the lock, and returns the result of `lock`.
-  Outcome<> finish(const ChildEnd& end);
-
- private:
-  enum class State : std::uint8_t { held, unknown, lost };
-
-  [[nodiscard]] State state() const {
-    if (place_.is_gone()) return State::lost;
-    return is_terminated_ || session_.may_have_expired() ? State::unknown : State::held;
-  }
-  [[nodiscard]] std::vector<std::string> variables() const;
-  void report(std::string_view consequence);
-
-  Context& context_;
-  const Session& session_;
-  Place& place_;
-  const std::string lock_;  // for messages
-  State reported_ = State::held;
-  bool has_warned_ = false;
-  bool is_terminated_ = false;
-};
-
-std::vector<std::string> LockedCommand::variables() const {
-  auto variables = context_.invocation().variables;
-  set_variable(variables, "ETCD_LOCK_KEY", place_.key());
-  set_variable(variables, "ETCD_LOCK_REV", std::to_string(place_.revision()));
-  return variables;
-}
-
-ChildEnd LockedCommand::run(const std::vector<std::string>& words) {
-  const Child child{context_.loop(), words, variables()};
-  for (;;) {
-    session_.run_until([&] { return child.end() || state() != reported_; });
-    if (child.end()) return *child.end();
-    report("the command keeps running");
-  }
-}
-
-// In tenths of the TTL since the last acknowledged renewal was sent: the next one is sent at 3.3,
-// SIGTERM at 7 and SIGKILL at 9. The last tenth covers the kill itself, and the clocks' drift.
-ChildEnd LockedCommand::run_supervised(const std::vector<std::string>& words) {
-  using Termination = SupervisedChild::Termination;
-  const auto tenth = session_.ttl() / 10;
-  BootTime expiry = session_.expiry();
-  SupervisedChild child{context_.loop(), words, variables(), expiry - tenth, 2 * tenth};
-  while (!child.end()) {
-    session_.run_until([&] {
-      is_terminated_ = child.termination() == Termination::deadline;
-      return child.end() || state() != reported_ ||
-             (reported_ != State::lost && session_.expiry() != expiry);
-    });
-    expiry = session_.expiry();
-    const auto grace_left = std::min<std::chrono::nanoseconds>(2 * tenth, kGraceAfterLoss);
-    child.set_deadline(
-        std::min(expiry - tenth, place_.is_gone() ? BootClock::now() + grace_left : expiry));
-    if (!child.end() || is_terminated_) report("terminating the command");
-  }
-  if (child.termination() == Termination::leftovers) {
-    context_.err() << "Warning: the command left processes running, and they were terminated.\n";
-  }
-  return *child.end();
-}
-
-void LockedCommand::report(std::string_view consequence) {
-  const State now = state();
-  if (std::exchange(reported_, now) == now) return;
-  has_warned_ = true;
-  if (now == State::held) {
-    context_.err() << fmt::format("The lease of {} is renewed again.\n", lock_);
-  } else if (now == State::unknown) {
-    context_.err() << fmt::format("Warning: {} may be lost ({}); {}.\n", lock_,
-                                  place_.failure_text(), consequence);
-  } else {
-    context_.err() << fmt::format("Warning: {} is lost (its key or its lease is gone); {}.\n",
-                                  lock_, consequence);
-  }
-}
-
-// A key that is still there proves that the lock was held all the time, whatever was reported.
-Outcome<> LockedCommand::finish(const ChildEnd& end) {
-  using Found = Place::Found;
-  const bool was_certain = !has_warned_ && state() == State::held;
-  const auto left =
-      place_.is_gone() ? Outcome<Found>{Found::no} : place_.leave(context_.deadline());
-  const Found found = left ? *left : Found::unknown;
-  const auto lost = [&](std::string_view what) {
-    return Failure{kExitLockLost, fmt::format("{} {}; the command ended with {}", lock_, what,
-                                              end.error.empty() ? "exit status 0" : end.error)};
-  };
-  if (found == Found::no) return lost("was lost");
-  if (is_terminated_) return lost("was not renewed in time");
-  if (found == Found::unknown && !was_certain) return lost("may have been lost");
-  if (!end.error.empty()) return Failure{end.status, end.error};
-  if (!left) return left.error();
-  return {};
-}
 
 class Lock final : public ClientCommand {
  public:
@@ -141,6 +29,7 @@ class Lock final : public ClientCommand {
   std::optional<std::chrono::nanoseconds> wait_;
   bool does_not_wait_ = false;
   bool terminates_ = false;
+  bool passes_input_ = false;
 };
 
 Lock::Lock()
@@ -154,7 +43,7 @@ Lock::Lock()
                "lock's key in\n"
                "ETCD_LOCK_KEY and the revision at which the lock was acquired in ETCD_LOCK_REV. "
                "Put -- before a\n"
-               "command that has flags of its own.\n\n"
+               "command that has flags of its own. Its input is empty, unless --stdin is set.\n\n"
                "A holder that crashes or is disconnected loses the lock after --ttl seconds. Its "
                "command keeps\n"
                "running, unless --terminate is set.\n\n"
@@ -165,6 +54,7 @@ Lock::Lock()
                "  quoratectl lock deploy ./deploy.sh\n"
                "  quoratectl lock deploy -- sh -c 'echo I have $ETCD_LOCK_KEY'\n"
                "  quoratectl lock deploy               # prints the key when it has the lock\n"
+               "  zcat dump.gz | quoratectl lock --stdin load psql\n"
                "  quoratectl lock --wait 5m deploy ./deploy.sh\n"
                "  quoratectl lock --no-wait --terminate --ttl 60 nightly ./report.sh # for cron",
            .group = Group::concurrency}} {
@@ -183,6 +73,7 @@ Lock::Lock()
             .set = [this](std::string_view text) { return set_wait(text); },
             .text = [this] { return wait_ ? go_duration(*wait_) : ""; }});
   flags().add("no-wait", does_not_wait_, "give up at once if the lock is not free");
+  flags().add("stdin", passes_input_, "pass standard input on to the command");
   flags().add("terminate", terminates_,
               "terminate the command's processes before the lock can pass to another holder");
 }
@@ -198,21 +89,26 @@ Status Lock::set_wait(std::string_view text) {
 
 // Waits for the lock until `until`, or until `is_stopped`, which interrupts the client afterwards.
 Outcome<> wait_for_lock(Client& client, Place& place, const std::string& name, Deadline until,
-                        const std::function<bool()>& is_stopped) {
+                        const std::function<bool()>& is_stopped, std::ostream& err) {
   Timer alarm{client.loop()};
   bool is_late = false;
   if (until) alarm.set(*until, [&] { is_late = true; });
   client.interrupt_when([&] { return is_late || is_stopped(); });
-  Outcome<> done = place.wait();
+  const bool has_time = !until || std::chrono::steady_clock::now() < *until;
+  Outcome<> done = place.wait(has_time ? &err : nullptr);
   client.interrupt_when(is_stopped);
   if (done || !is_late || is_stopped()) return done;
+  if (const std::string key = place.foreign_key_text(); !key.empty()) {
+    return Failure{kExitLockBusy, fmt::format("lock {} is blocked by {}", go_quoted(name), key)};
+  }
   return Failure{kExitLockBusy, fmt::format("lock {} is held by another client", go_quoted(name))};
 }
 
 Outcome<> Lock::run_command(Context& context, Client& client, const Session& session, Place& place,
                             const std::vector<std::string>& args) const {
   client.interrupt_when(nullptr);
-  LockedCommand command{context, session, place, args[0]};
+  LockedCommand command{context, session, place, args[0],
+                        passes_input_ ? ChildInput::inherited : ChildInput::empty};
   const std::vector<std::string> words{args.begin() + 1, args.end()};
   return command.finish(terminates_ ? command.run_supervised(words) : command.run(words));
 }
@@ -223,6 +119,7 @@ Outcome<> Lock::run(Context& context, const std::vector<std::string>& args) {
   }
   const bool has_command = args.size() > 1;
   if (terminates_ && !has_command) return bad_args("--terminate needs a command");
+  if (passes_input_ && !has_command) return bad_args("--stdin needs a command");
   if (does_not_wait_ && wait_) return bad_args("choose one of --no-wait and --wait");
   if (does_not_wait_) wait_.emplace(0);
   const auto client = context.connect();
@@ -242,14 +139,18 @@ Outcome<> Lock::run(Context& context, const std::vector<std::string>& args) {
   const auto is_stopped = [&] { return signals.has_come() || place.has_failed(); };
   (*client)->interrupt_when(is_stopped);
   const Outcome<> entered = place.enter("", call_deadline());
-  Outcome<> done = entered ? wait_for_lock(**client, place, args[0], until, is_stopped) : entered;
+  Outcome<> done =
+      entered ? wait_for_lock(**client, place, args[0], until, is_stopped, context.err()) : entered;
   const auto print = [&](const pb::RangeResponse& key) {
     auto printed = context.printer().get(key);
     context.out().flush();
     return printed;
   };
   if (done) done = has_command ? place.await_renewal() : place.hold(print);
-  if (done && has_command) return run_command(context, **client, **session, place, args);
+  if (done && has_command) {
+    if (!terminates_) signals.ignore_again();  // --terminate stops the command with these signals
+    return run_command(context, **client, **session, place, args);
+  }
   (*client)->interrupt_when(nullptr);
   if (!entered || place.has_failed()) return done;
   const auto left = place.leave(context.deadline());

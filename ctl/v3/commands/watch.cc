@@ -242,7 +242,7 @@ Outcome<> run_resumed(Context& context, Client& client, pb::WatchCreateRequest r
   Checkpoint& checkpoint = **opened;
   // The position must be saved after a reader has closed the pipe. Unlike SIG_IGN, a handler is not
   // passed on to the command.
-  std::signal(SIGPIPE, [](int) {});
+  if (!is_ignored(SIGPIPE)) std::signal(SIGPIPE, [](int) {});
   if (auto done = checkpoint.end_torn_line(); !done) return done;
   Show show{context, client, request, pattern, command, &checkpoint};
   auto ended = follow_with_checkpoint(context.loop(), show, checkpoint);

@@ -1,0 +1,61 @@
+#include "ctl/shell/io/descendants.h"
+
+#include <array>
+#include <cstdlib>
+#include <fcntl.h>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <sstream>
+#include <unistd.h>
+
+#include <fmt/format.h>
+
+#include "common/fs/descriptor.h"
+
+namespace quorate::ctl {
+namespace {
+
+// The file begins with "ID (NAME) STATE PARENT GROUP SESSION". A name may hold any character.
+std::optional<Descendant> read_process(int id) {
+  std::array<char, 256> bytes{};
+  const auto file = Descriptor::open(fmt::format("/proc/{}/stat", id), O_RDONLY);
+  const std::string text{bytes.data(), read_all_at(file.get(), 0, bytes).value_or(0)};
+  std::istringstream fields{text.substr(text.rfind(')') + 1)};
+  Descendant process{.id = id};
+  char state = 0;
+  if (!(fields >> state >> process.parent >> process.group >> process.session)) return std::nullopt;
+  return process;
+}
+
+std::string link_target(const std::string& path) {
+  std::error_code unknown;
+  return std::filesystem::read_symlink(path, unknown).string();
+}
+
+}  // namespace
+
+std::vector<Descendant> descendants() {
+  if (link_target("/proc/self") != std::to_string(::getpid())) return {};
+  std::map<int, std::vector<Descendant>> children;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry{"/proc", error}, end; !error && entry != end;
+       entry.increment(error)) {
+    const int id = std::atoi(entry->path().filename().c_str());
+    const auto process = id > 0 ? read_process(id) : std::nullopt;
+    if (process && process->session != ::getsid(0)) children[process->parent].push_back(*process);
+  }
+  std::vector<Descendant> found = children[::getpid()];
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    const auto& below = children[found[i].id];
+    found.insert(found.end(), below.begin(), below.end());
+  }
+  return found;
+}
+
+bool shares_descriptor(int process, int descriptor) {
+  return link_target(fmt::format("/proc/{}/fd/{}", process, descriptor)) ==
+         link_target(fmt::format("/proc/self/fd/{}", descriptor));
+}
+
+}  // namespace quorate::ctl

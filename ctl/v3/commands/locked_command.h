@@ -1,0 +1,51 @@
+// The command of `lock NAME COMMAND`.
+#pragma once
+
+#include "ctl/shell/io/child.h"
+#include "ctl/v3/client/place.h"
+#include "ctl/v3/context.h"
+
+namespace quorate::ctl::v3 {
+
+// `lock` passes on its command's status, so its own are far from the usual ones.
+inline constexpr int kExitLockBusy = 75;  // EX_TEMPFAIL in sysexits.h
+inline constexpr int kExitLockLost = 76;
+
+// Runs a command while the lock is held, and reports at once if the lock may be lost.
+class LockedCommand {
+ public:
+  LockedCommand(Context& context, const Session& session, Place& place, const std::string& name,
+                ChildInput input);
+
+  ChildEnd run(const std::vector<std::string>& words);
+  ChildEnd run_supervised(const std::vector<std::string>& words);
+  // Releases the lock, and returns the result of `lock`. If the command has exited with 0 after
+  // a stop signal from us, this process ends by that signal, as flock does.
+  Outcome<> finish(const ChildEnd& end);
+
+ private:
+  enum class State : std::uint8_t { held, unknown, lost };
+
+  [[nodiscard]] State state() const {
+    if (place_.is_gone()) return State::lost;
+    return is_terminated_ || session_.may_have_expired() ? State::unknown : State::held;
+  }
+  [[nodiscard]] std::vector<std::string> variables() const;
+  void report(std::string_view consequence);
+  void warn_of_dropped_input();
+  void warn_of_leftovers();
+
+  Context& context_;
+  const Session& session_;
+  Place& place_;
+  const std::string lock_;  // for messages
+  const ChildInput input_;
+  State reported_ = State::held;
+  bool has_warned_ = false;
+  bool has_warned_of_input_ = false;
+  bool is_terminated_ = false;
+  bool has_terminated_leftovers_ = false;
+  int stop_signal_ = 0;  // that was passed on to the command
+};
+
+}  // namespace quorate::ctl::v3

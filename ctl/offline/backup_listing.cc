@@ -11,8 +11,8 @@
 #include "common/text/typed_time.h"
 #include "ctl/offline/bucket_backups.h"
 #include "ctl/shell/io/interruption.h"
-#include "server/backup/catalog.h"
-#include "server/backup/restore_point.h"
+#include "server/backup/restore/catalog.h"
+#include "server/backup/restore/restore_point.h"
 
 namespace quorate::ctl::offline {
 namespace {

@@ -12,7 +12,7 @@
 #include "common/pack/sink.h"
 #include "common/s3/client.h"
 #include "common/s3/location.h"
-#include "server/backup/catalog.h"
+#include "server/backup/restore/catalog.h"
 
 namespace quorate::ctl::offline {
 

@@ -11,9 +11,9 @@
 #include "common/crc32c.h"
 #include "common/fs/posix_disk.h"
 #include "common/text/typed_time.h"
-#include "server/backup/archived_changes.h"
 #include "server/backup/bucket/bucket_folder.h"
-#include "server/backup/unfinished_copy.h"
+#include "server/backup/restore/archived_changes.h"
+#include "server/backup/restore/unfinished_copy.h"
 
 namespace quorate::ctl::offline {
 namespace {

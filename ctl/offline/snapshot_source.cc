@@ -20,7 +20,7 @@
 #include "ctl/shell/io/interruption.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/shell/io/transfer_progress.h"
-#include "server/backup/catalog.h"
+#include "server/backup/restore/catalog.h"
 #include "server/datadir/etcd/export_member.h"
 #include "server/datadir/new_directory.h"
 #include "server/datadir/snapshot/snapshot_file.h"

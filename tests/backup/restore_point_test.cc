@@ -1,4 +1,4 @@
-#include "server/backup/restore_point.h"
+#include "server/backup/restore/restore_point.h"
 
 #include <fstream>
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "server/backup/bucket/decisions.h"
-#include "server/backup/restore_plan.h"
+#include "server/backup/restore/restore_plan.h"
 
 namespace quorate::backup {
 

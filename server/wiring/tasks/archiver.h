@@ -17,7 +17,7 @@
 #include "common/log/log.h"
 #include "common/sys/worker_thread.h"
 #include "server/backup/archive_writer.h"
-#include "server/backup/times/block_times.h"
+#include "server/backup/block_times.h"
 #include "server/metrics/storage_metrics.h"
 
 namespace quorate {

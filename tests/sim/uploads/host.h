@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "server/backup/block_times.h"
 #include "server/backup/bucket/report.h"
 #include "server/backup/bucket/upload_node.h"
-#include "server/backup/times/block_times.h"
 #include "tests/sim/uploads/bucket.h"
 
 namespace quorate::sim::uploads {

@@ -1,4 +1,4 @@
-#include "server/backup/times/block_times.h"
+#include "server/backup/block_times.h"
 
 namespace quorate::backup {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "server/backup/restore_plan.h"
+#include "server/backup/restore/restore_plan.h"
 
 namespace quorate::backup {
 

@@ -1,4 +1,4 @@
-#include "server/backup/archived_changes.h"
+#include "server/backup/restore/archived_changes.h"
 
 #include "common/fs/posix_disk.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "server/backup/catalog.h"
+#include "server/backup/restore/catalog.h"
 
 namespace quorate::backup {
 

@@ -14,7 +14,7 @@
 #include <string>
 #include <string_view>
 
-#include "server/backup/restore_plan.h"
+#include "server/backup/restore/restore_plan.h"
 
 namespace quorate::backup {
 

@@ -1,11 +1,11 @@
-#include "server/backup/restore_plan.h"
+#include "server/backup/restore/restore_plan.h"
 
 #include <algorithm>
 #include <tuple>
 
 #include "common/fs/posix_disk.h"
 #include "common/text/typed_time.h"
-#include "server/backup/left_out.h"
+#include "server/backup/restore/left_out.h"
 
 namespace quorate::backup {
 namespace {

@@ -1,7 +1,7 @@
 // Reads the changes between a plan's snapshot and the plan's end from the archive, for a restore.
 #pragma once
 
-#include "server/backup/restore_plan.h"
+#include "server/backup/restore/restore_plan.h"
 #include "server/datadir/snapshot/import_snapshot.h"
 
 namespace quorate::backup {

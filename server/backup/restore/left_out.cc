@@ -1,4 +1,4 @@
-#include "server/backup/left_out.h"
+#include "server/backup/restore/left_out.h"
 
 #include <algorithm>
 #include <functional>

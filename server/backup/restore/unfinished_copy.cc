@@ -1,4 +1,4 @@
-#include "server/backup/unfinished_copy.h"
+#include "server/backup/restore/unfinished_copy.h"
 
 namespace quorate::backup {
 

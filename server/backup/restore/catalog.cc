@@ -1,4 +1,4 @@
-#include "server/backup/catalog.h"
+#include "server/backup/restore/catalog.h"
 
 #include <algorithm>
 #include <ctime>
@@ -8,7 +8,7 @@
 #include "common/text/go_text.h"
 #include "common/text/hex.h"
 #include "common/text/typed_time.h"
-#include "server/backup/unfinished_copy.h"
+#include "server/backup/restore/unfinished_copy.h"
 
 namespace quorate::backup {
 

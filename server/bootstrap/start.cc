@@ -108,31 +108,34 @@ void log_start(const Log& log, const Decision& decision) {
   log.info("this member may start", {{"rule", decision.rule}});
 }
 
-// Pauses between two probes, longer while nothing changes, and says why. Reasons that pass with
-// the next probe are not worth a line.
+// Pauses between two probes, longer while nothing changes, and says why. A reason that passes
+// with the next probe is not worth a line, but a long series of such reasons is.
 class Pauses {
  public:
   Pauses(const Log& log, const char* after_mistake)
       : reasons_{log}, after_mistake_{after_mistake} {}
 
   void pause(const std::string& reason, bool is_mistake) {
-    if (std::exchange(last_reason_, reason) == reason) {
+    const bool repeats = std::exchange(last_reason_, reason) == reason;
+    const auto now = std::chrono::steady_clock::now();
+    if (repeats || now >= due_at_) {
       is_mistake ? reasons_.warn(after_mistake_, reason)
                  : reasons_.info("waiting for the other machines", reason);
-      length_ = std::min(2 * length_, kLongest);
-    } else {
-      length_ = kShortest;
+      if (!reason.empty()) due_at_ = now + kQuietMax;
     }
+    length_ = repeats ? std::min(2 * length_, kLongest) : kShortest;
     std::this_thread::sleep_for(length_);
   }
 
  private:
   static constexpr std::chrono::milliseconds kShortest{50};
   static constexpr std::chrono::milliseconds kLongest{500};
+  static constexpr std::chrono::seconds kQuietMax{5};
 
   WaitLog reasons_;
   const char* after_mistake_;
   std::string last_reason_;
+  std::chrono::steady_clock::time_point due_at_ = std::chrono::steady_clock::now() + kQuietMax;
   std::chrono::milliseconds length_ = kShortest;
 };
 

@@ -6,10 +6,13 @@
 
 import contextlib
 import http.client
+import http.server
+import itertools
 import json
 import os
 import shutil
 import signal
+import threading
 
 from cluster_member import check_everywhere, start_all
 from member import WAIT_SECONDS, Wrong, wait_for
@@ -75,6 +78,20 @@ class Founding(MemberCase):
         self.assertEqual(get(a.port, "/readyz")[0], 503)
         a.process.terminate()
         self.assertEqual(a.process.wait(WAIT_SECONDS), -signal.SIGTERM)
+
+    def test_a_reason_that_never_repeats_is_logged(self):
+        numbers = itertools.count()
+
+        class Proxy(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.wfile.write(b"HTTP/1.0 502 Bad Gateway\r\n\r\nrequest %d" % next(numbers))
+
+        proxy = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Proxy))
+        threading.Thread(target=proxy.serve_forever).start()
+        self.addCleanup(proxy.shutdown)
+        machine = self.member("a", "--bootstrap-expect=3", f"--join=127.0.0.1:{proxy.server_port}")
+        machine.spawn()
+        await_reason(machine, WAITING, "status 502: request")
 
     def test_three_of_four_found_the_cluster_and_the_fourth_joins(self):
         machines = self.machines("dcba")

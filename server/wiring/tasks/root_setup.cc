@@ -134,8 +134,8 @@ void RootSetup::advance() {
   }
 }
 
-// An initial member that has not started yet may be etcd 3.4, which needs the password in the
-// entry. So a short wait for that initial member keeps the password out of the WAL on the disk.
+// An etcd among the started members may be 3.4, which needs the password in the entry. A short wait
+// for the cluster version can rule that out. Without an etcd, the entry has only the hash.
 void RootSetup::add_user() {
   if (replica::needs_plain_passwords(replica_.state()) && !is_decided(replica_.cluster_version()) &&
       runtime_.clock.now() < started_ + kWaitForVersion) {

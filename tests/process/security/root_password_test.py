@@ -85,9 +85,18 @@ class RootPassword(MemberCase):
         for member in members:
             self.assertNotIn("sésame", member.log())
             self.assertNotIn("does not hold root's password", member.log())
-            # The WAL may have it only if an initial member was too slow to tell its release.
-            if not any("in plain text" in each.log() for each in members):
-                self.assertEqual(files_with(member, PASSWORD), [])
+            self.assertEqual(files_with(member, PASSWORD), [])
+
+    def test_a_new_cluster_serves_without_its_last_member_and_stores_only_hashes(self):
+        members = a, b, late = form([
+            self.member(name, self.flag(), "--wal-segment-bytes=1048576") for name in "abc"])
+        start_all([a, b])
+        self.assert_closed(a)
+        self.ctl(b, ROOT, "user", "add", f"early-user:{PASSWORD}")
+        self.ctl(late.start(), f"--user=early-user:{PASSWORD}", "user", "get", "early-user")
+        for member in members:
+            wait_for("the files have the user", lambda each=member: files_with(each, "early-user"))
+            self.assertEqual(files_with(member, PASSWORD), [])
 
     def test_requests_that_come_before_the_quorum_are_refused(self):
         a, b = form([self.member(name, self.flag()) for name in "ab"])

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <fcntl.h>
+#include <map>
 
 #include "common/fs/descriptor.h"
 #include "common/fs/posix_disk.h"
@@ -12,15 +13,35 @@
 
 namespace quorate::ctl::offline {
 
-bool is_copy_of_prefix(const std::filesystem::path& directory) {
+Result<backup::Point> end_of_copy(const std::filesystem::path& folder) {
+  const auto files = backup::files_below(folder, SIZE_MAX);
+  if (!files) return files.error();
+  backup::Point end{};
+  for (const backup::ForeignFile& file : *files) {
+    const auto object = backup::parse_stored(file.path.lexically_relative(folder).string());
+    if (object && object->end.index > end.index) end = object->end;
+  }
+  return end;
+}
+
+bool is_copy_of_prefix(const std::filesystem::path& directory, const std::string& id) {
   const auto items = PosixDisk{}.list(directory);
-  const auto is_history_folder = [](const DirItem& each) {
-    return !each.is_file && backup::parse_history_folder(each.name + '/');
-  };
-  if (!items || std::ranges::none_of(*items, is_history_folder)) return false;
+  if (!items) return false;
+  std::map<std::string, std::filesystem::path> copied;
+  for (const DirItem& each : *items) {
+    const auto folder = backup::parse_history_folder(each.name + '/');
+    if (!each.is_file && folder && folder->history.starts_with(id)) {
+      copied[folder->history] = directory / each.name;
+    }
+  }
+  if (copied.empty()) return false;
   const auto snapshots = backup::list_snapshots(directory);
-  return snapshots && std::ranges::all_of(*snapshots, [](const backup::SnapshotInfo& each) {
-           return each.origin.history.empty();
+  return snapshots && std::ranges::all_of(*snapshots, [&](const backup::SnapshotInfo& each) {
+           const std::string& history = each.origin.history;
+           if (history.empty() || !history.starts_with(id)) return true;
+           if (!copied.contains(history)) return false;
+           const auto end = end_of_copy(copied[history]);
+           return !end || end->index >= each.point.index;  // reading the copy reports the error
          });
 }
 

@@ -16,8 +16,13 @@
 
 namespace quorate::ctl::offline {
 
-// True if the directory has the folder of a history, and is not a --backup-dir.
-[[nodiscard]] bool is_copy_of_prefix(const std::filesystem::path& directory);
+// The newest state in the copied folder of a history, by the names of its files.
+[[nodiscard]] Result<backup::Point> end_of_copy(const std::filesystem::path& folder);
+
+// True if the directory has the folder of a history, and is not a --backup-dir. A snapshot makes it
+// one only if no such folder reaches its state. Counts only the histories that begin with `id`.
+[[nodiscard]] bool is_copy_of_prefix(const std::filesystem::path& directory,
+                                     const std::string& id = {});
 
 // Thread: one thread. Other threads use another().
 class BackupPrefix {

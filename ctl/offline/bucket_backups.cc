@@ -117,6 +117,20 @@ Status arrange(const std::filesystem::path& scratch, const std::string& history,
   return status;
 }
 
+// A snapshot that was unpacked from the history has a label, which says more than the file's time.
+// It matters only if it is ahead of the selection, as after `zstd -d --rm`.
+void identify_unpacked(const std::string& history, const Selection& selection,
+                       backup::Catalog& catalog) {
+  const Stored& last = selection.changes.empty() ? selection.snapshot : selection.changes.back();
+  std::erase_if(catalog.foreign, [&](const backup::ForeignFile& file) {
+    if (file.path.extension() != ".db" || file.bytes == 0) return false;
+    backup::SnapshotInfo info = backup::snapshot_info(file.path);
+    if (info.origin.history != history) return false;
+    if (info.point.index > last.end.index) catalog.other.push_back(std::move(info));
+    return true;
+  });
+}
+
 }  // namespace
 
 std::string prefixes_with_backups(const s3::Location& location) {
@@ -131,6 +145,29 @@ std::string prefix_above(const std::filesystem::path& place) {
     return fmt::format(
         "It is only a part of a prefix: name {} instead, and for a restore add --history={}",
         each.parent_path().string(), folder->history);
+  }
+  return {};
+}
+
+Status check_copies_within(const backup::Catalog& catalog, const backup::Wanted& wanted,
+                           const backup::RestorePlan& plan) {
+  if (!wanted.is_newest()) return {};
+  std::set<std::filesystem::path> places;  // the catalog has only some files of a large folder
+  for (const auto& file : catalog.foreign) places.insert(file.path.parent_path().parent_path());
+  for (const std::filesystem::path& place : places) {
+    const auto folder = backup::parse_history_folder(place.filename().string() + '/');
+    if (!folder || !folder->history.starts_with(wanted.history)) continue;
+    const auto end = end_of_copy(place);
+    if (!end) return end.error();
+    if (end->index <= plan.end.index && end->revision <= plan.end.revision) continue;
+    const std::string& own = plan.base.origin.history;
+    return Error{Code::failed_precondition,
+                 fmt::format("{} is a copy from a bucket, and continues beyond {}. To restore it, "
+                             "name {} and add --history={}. To leave it out, {}",
+                             place.string(), backup::describe(plan.end),
+                             place.parent_path().string(), folder->history,
+                             own == folder->history ? "name " + plan.base.path.string()
+                                                    : "add --history=" + own)};
   }
   return {};
 }
@@ -256,6 +293,12 @@ std::vector<std::vector<backup::Span>> BucketBackups::spans() const {
   all.reserve(histories_.size());
   for (const History& history : histories_) all.push_back(backup::spans_of(history.listing));
   return all;
+}
+
+bool BucketBackups::is_encrypted() const {
+  return std::ranges::any_of(histories_, [](const History& each) {
+    return std::ranges::any_of(each.listing.snapshots, &Stored::is_encrypted);
+  });
 }
 
 void BucketBackups::set_aside(History& history, const Stored& object, const std::string& fault) {
@@ -440,6 +483,7 @@ Result<backup::Catalog> BucketBackups::download_history(
   found->corruption = history.missing_end ? history.missing_end : corruption_;
   found->ends = ends_;
   found->foreign = foreign_;
+  if (!prefix_.location()) identify_unpacked(history.folder.history, *selection, *found);
   found->leftovers = warnings_;
   if (!identities.empty() && !std::ranges::all_of(objects_of(*selection), &Stored::is_encrypted)) {
     found->leftovers.push_back("--identity is given, but " + prefix_.place_of() +

@@ -25,6 +25,11 @@ namespace quorate::ctl::offline {
 // folder in it. Otherwise empty.
 [[nodiscard]] std::string prefix_above(const std::filesystem::path& place);
 
+// For a restore of the newest state of a --backup-dir. Fails if a copy of a bucket within that
+// directory reaches further than the plan.
+Status check_copies_within(const backup::Catalog& catalog, const backup::Wanted& wanted,
+                           const backup::RestorePlan& plan);
+
 class BucketBackups {
  public:
   // Lists all objects. Needs no key of age.
@@ -33,6 +38,7 @@ class BucketBackups {
   // By the names of the objects. The histories have no segments.
   [[nodiscard]] backup::Catalog catalog() const;
   [[nodiscard]] std::vector<std::vector<backup::Span>> spans() const;  // of each history
+  [[nodiscard]] bool is_encrypted() const;                             // any history
 
   struct Checked {
     std::string refusal;  // empty: each history can be restored

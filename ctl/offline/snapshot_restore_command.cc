@@ -73,6 +73,7 @@ class SnapshotRestore final : public Command {
   std::optional<Interruption> interruption_;
   std::optional<backup::RestorePlan> plan_;  // afterwards, unless the source is one snapshot
   Revision restored_;                        // afterwards, before --bump-revision
+  bool is_encrypted_ = false;                // afterwards, of the source
   std::vector<std::string> warnings_;
 };
 
@@ -177,6 +178,12 @@ Outcome<> SnapshotRestore::run(Invocation& invocation, const std::vector<std::st
   auto done = (this->*from)(args[0], std::move(*cluster), invocation.err);
   if (!done && interruption_ && is_interrupted()) end_by(interruption_->signal());
   interruption_.reset();
+  if (done && is_encrypted_) {
+    make_error_log(invocation.err)
+        .warn(
+            "the source is encrypted, but a restore does not carry that over: start each member "
+            "that has --backup-url with --backup-recipients");
+  }
   if (done) print_result(invocation.out);
   return done;
 }
@@ -234,6 +241,8 @@ Outcome<> SnapshotRestore::restore_backups(const std::string& folder, datadir::F
                                            std::ostream& err) {
   const auto state = wanted();
   if (!state) return state.error();
+  if (is_copy_of_prefix(folder, state->history))
+    return restore_bucket(folder, std::move(cluster), err);
   const auto catalog = backup::read_catalog(folder);
   if (!catalog) return failed(catalog.error());
   return restore_catalog(*catalog, *state, std::move(cluster), err);
@@ -247,6 +256,7 @@ Outcome<> SnapshotRestore::restore_bucket(const std::string& url, datadir::First
   if (!identities) return failed(identities.error());
   auto bucket = BucketBackups::open(url);
   if (!bucket) return failed(bucket.error());
+  is_encrypted_ = bucket->is_encrypted();
   (void)is_interrupted();
   const auto scratch = ScratchDirectory::create_in(source_.scratch_directory());
   if (!scratch) return failed(scratch.error());
@@ -261,6 +271,9 @@ Outcome<> SnapshotRestore::restore_catalog(const backup::Catalog& catalog,
                                            datadir::FirstCluster cluster, std::ostream& err) {
   const auto plan = backup::plan_restore(catalog, state);
   if (!plan) return failed(plan.error());
+  const Status is_newest =
+      catalog.is_from_bucket ? Status{} : check_copies_within(catalog, state, *plan);
+  if (!is_newest) return failed(is_newest.error());
   const Log log = make_error_log(err);
   for (const std::string& warning : plan->warnings) log.warn(warning);
 
@@ -295,6 +308,7 @@ Outcome<> SnapshotRestore::restore_file(const std::string& argument, datadir::Fi
   }
   const auto source = SnapshotSource::open(argument, source_);
   if (!source) return failed(source.error());
+  is_encrypted_ = source->is_encrypted();
   const Status done = restore(
       {.snapshot = source->path(),
        .hash_check = source_.skips_hash_check ? datadir::HashCheck::off : datadir::HashCheck::on,

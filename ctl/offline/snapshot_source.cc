@@ -157,7 +157,8 @@ SourceKind source_kind(const std::string& argument) {
 Result<bool> is_folder_of_backups(const std::string& argument) {
   const SourceKind kind = source_kind(argument);
   if (kind == SourceKind::copied_prefix) return true;
-  if (std::error_code ignored; kind == SourceKind::other_directory) {
+  if (std::error_code ignored;
+      kind == SourceKind::other_directory || kind == SourceKind::backup_directory) {
     const std::string advice = prefix_above(fs::canonical(argument, ignored));
     if (!advice.empty()) {
       return Error{Code::invalid_argument, argument + " holds no backups of a server. " + advice};
@@ -228,8 +229,16 @@ Status SnapshotSource::append(std::string_view bytes) {
 Status SnapshotSource::fill_from(Produce produce, const SourceOptions& options) {
   const auto identities = pack::read_identities(options.identity_files);
   if (!identities) return identities.error();
+  std::string begin;
+  const auto note_begin = [&](const pack::Sink& sink) {
+    return produce([&](std::string_view bytes) {
+      begin += bytes.substr(0, pack::kMagicBytes - begin.size());
+      return sink(bytes);
+    });
+  };
   const Status read =
-      unpack(produce, *identities, [this](std::string_view bytes) { return append(bytes); });
+      unpack(note_begin, *identities, [this](std::string_view bytes) { return append(bytes); });
+  is_encrypted_ = begin == pack::kAgeMagic;
   if (!read) return Error{read.error().code, name_ + ": " + read.error().message};
   if (temporary_.size() > 0) return {};
   return Error{Code::data_loss, name_ + " is empty: check the command that wrote it"};

@@ -59,6 +59,7 @@ class SnapshotSource {
   [[nodiscard]] const std::string& path() const { return path_; }
   // What the source may lack, if it is a backend that was read without its WAL.
   [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
+  [[nodiscard]] bool is_encrypted() const { return is_encrypted_; }
   // Of the Raft log, if the source is a data directory.
   [[nodiscard]] std::optional<v3::LastEntry> last_entry() const { return last_entry_; }
   // The error with name() in the place of path().
@@ -84,6 +85,7 @@ class SnapshotSource {
   TempFile temporary_;
   std::vector<std::string> warnings_;
   std::optional<v3::LastEntry> last_entry_;
+  bool is_encrypted_ = false;
 };
 
 // Opens the source for reading its keys, and checks its hash unless the options say otherwise.

@@ -7,10 +7,11 @@
 import json
 import os
 import pathlib
+import re
 import shutil
 import urllib.request
 
-from bucket_case import BucketCase, ctl, main
+from bucket_case import BucketCase, ctl, main, run
 from member import wait_for
 from member_case import stop
 
@@ -190,8 +191,57 @@ class LeftOutTest(PointCase):
                       self.fails("snapshot", "restore", copy, self.identity, "--dry-run"))
         self.assertIn(f"continues to revision {last} ", self.left_out(copy, "--ignore-gap"))
 
+    def test_a_snapshot_hides_no_copy_of_the_bucket(self):
+        backups = pathlib.Path(self.path("backups"))
+        live = self.single(*self.flags, f"--backup-dir={backups}")
+        self.await_uploaded(1)
+        live.await_line("made a backup")
+        self.await_uploaded(last := live.put("colour", "blue"))
+        stop(live)
+        copy = pathlib.Path(self.copy())
+        packed, = copy.glob("*/snapshots/*")
+        snapshot = run("zstd", "-d", given=run("age", "-d", "-i", self.key_file, packed))
+        history = f"--history={packed.parents[1].name[-12:]}"
+        restore = ("snapshot", "restore", self.identity, "--dry-run")
+        for folder in packed.parents[:4]:
+            (folder / "snapshot.db").write_bytes(snapshot)
+            self.assertEqual(self.trial(copy), self.trial(self.url))
+            if folder != copy:
+                self.assertIn(history, self.fails(*restore, folder))
+        self.assertEqual(self.listed(copy)["histories"][0]["spans"][-1]["to"]["revision"], last)
+
+        (copy / "snapshot.db").unlink()
+        shutil.copy(next(backups.glob("*.db")), copy)
+        choices = re.findall(r"--history=\w+", self.fails(*restore, copy))
+        self.assertEqual([self.trial(copy, each)["revision"] for each in choices], [last, 1])
+
+    def test_a_copy_of_the_bucket_hides_no_newer_snapshot(self):
+        live = self.single(f"--backup-url={self.url}", "--backup-interval=1s")
+        self.await_uploaded(1)
+        self.await_uploaded(last := live.put("colour", "blue"))
+        stop(live)
+        copy = pathlib.Path(self.copy())
+        newest = max(copy.glob("*/snapshots/*"))
+        run("zstd", "-d", "--rm", newest)
+        self.assertIn(f".db has revision {last}",
+                      self.fails("snapshot", "restore", copy, "--dry-run"))
+        newest.with_suffix("").rename(copy / "snapshot.db")
+        self.assertEqual(self.trial(copy)["revision"], last)
+
 
 class PlainTest(PointCase):
+    def test_the_restore_of_an_encrypted_source_names_the_flag(self):
+        live = self.single(*self.flags)
+        self.await_uploaded(1)
+        plain = self.path("plain.db")
+        self.succeeds("snapshot", "save", f"--endpoints={live.url}", plain)
+        key = self.keys("snapshots/")[0]
+        for source in (self.url, self.copy(), f"s3://{self.bucket}/{key}", self.path("copy", key),
+                       plain):
+            done = ctl("snapshot", "restore", source, self.identity, "--dry-run")
+            self.assertEqual((done.returncode, "--backup-recipients" in done.stderr),
+                             (0, source != plain), done.stderr)
+
     def test_a_plain_save_is_refused_or_gets_a_warning_if_encryption_seems_meant(self):
         live = self.single(*self.flags)
         save = ("snapshot", "save", f"--endpoints={live.url}")

@@ -104,8 +104,8 @@ KEPT_IN = {
                   "ctl/overview/cluster_state.h", "ctl/overview/diagnosis.cc",
                   "server/runtime/certificate_files."),
     # Released fields and values.
-    "damaged": ("ctl/overview/diagnosis.cc", "server/ui/page/api/cluster.js",
-                "server/v3/services/inspect/condition.cc"),
+    "damaged": ("ctl/overview/diagnosis.cc", "ctl/overview/gather.cc",
+                "server/ui/page/api/cluster.js", "server/v3/services/inspect/condition.cc"),
     "founders": ("server/bootstrap/probe/wire.cc",),
     "occasion": ("server/backup/snapshot_label.cc",),
     # In its sense of grammar.

@@ -22,6 +22,14 @@ void check_bucket(const ClusterState& state, const MemberState& member, const Bu
   const bool does_another_encrypt = std::ranges::any_of(state.members, [](const auto& each) {
     return each.backup && each.backup->bucket && each.backup->bucket->is_encrypted;
   });
+  if (bucket.has_dropped_encryption) {
+    findings.push_back(
+        {Health::warning, "backup",
+         fmt::format("The backups of {} are not encrypted, although {} holds encrypted ones.",
+                     shown(member.name), shown(bucket.url)),
+         "Restart all members with --backup-recipients, then delete the unencrypted objects. To "
+         "stop encrypting, give all members another prefix in --backup-url."});
+  }
   if (!bucket.is_encrypted && does_another_encrypt) {
     findings.push_back(
         {Health::warning, "backup",

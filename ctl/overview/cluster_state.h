@@ -29,6 +29,7 @@ struct Bucket {
   std::optional<std::int64_t> age_seconds;  // of the newest state that it restores
   std::int64_t revision = 0;
   std::string error;
+  bool has_dropped_encryption = false;  // another history in the prefix is encrypted
 };
 
 struct Backup {

@@ -17,6 +17,7 @@
 #include "ctl/shell/text/go_number.h"
 #include "ctl/v3/client/status_alarms.h"
 #include "ctl/v3/context.h"
+#include "server/membership/health.h"
 
 namespace quorate::ctl::overview {
 namespace {
@@ -179,7 +180,25 @@ void take_status(const pb::StatusResponse& status, MemberState& member) {
   if (status.dbsizequota() != 0) member.quota = status.dbsizequota();
 }
 
+// The endpoint may serve no metrics. But earlier releases report most of this only there.
+void take_own_view(const quoratepb::MemberView& view, MemberState& member) {
+  member.is_corrupt |= view.damaged();
+  member.is_disk_full |= view.disk_full();
+  member.has_read_errors |= view.read_errors();
+  member.has_moved_data |= view.data_moved();
+  member.has_unused_password |= view.root_password_unused();
+  member.lacks_client_memory |= view.reads_wait();
+  member.clients_shed = std::max(member.clients_shed, view.clients_shed());
+  if (view.disk_stalled()) {
+    member.wal_wait_seconds =
+        std::max<std::int64_t>(member.wal_wait_seconds, membership::kStallSeconds);
+  }
+}
+
 void take_overview(const quoratepb::OverviewResponse& overview, MemberState& member) {
+  for (const quoratepb::MemberView& each : overview.members()) {
+    if (each.id() == member.id) take_own_view(each, member);
+  }
   member.is_quorate = true;
   member.version = overview.version();
   member.has_leader = overview.leader() != 0;
@@ -212,7 +231,8 @@ void take_overview(const quoratepb::OverviewResponse& overview, MemberState& mem
                      bucket.encrypted(),
                      bucket.restorable() ? std::optional{bucket.age_seconds()} : std::nullopt,
                      bucket.revision(),
-                     bucket.error()};
+                     bucket.error(),
+                     bucket.encryption_dropped()};
   }
   member.backup = backup;
 }

@@ -37,7 +37,9 @@ Disk::Disk(Registry& r)
       wal_wait{r, "quorate_disk_wal_wait_seconds",
                "How long WAL writes have been pending without one completing."},
       available_bytes{r, "quorate_disk_available_bytes",
-                      "Free space for data on the fullest disk of the data directory."} {
+                      "Free space for data on the fullest disk of the data directory."},
+      data_directory_moved{r, "quorate_data_directory_moved",
+                           "1 if the data directory was moved or mounted over, 0 otherwise."} {
   available_bytes.set(std::numeric_limits<double>::quiet_NaN());  // until it is measured
 }
 
@@ -72,6 +74,9 @@ Backup::Backup(Registry& r)
       bucket_interval{r, "quorate_backup_bucket_interval_seconds",
                       "Interval between snapshots for --backup-url. 0 if changes are uploaded "
                       "continuously, or not at all."},
+      encryption_dropped{r, "quorate_backup_encryption_dropped",
+                         "1 if uploads are not encrypted, although --backup-url holds encrypted "
+                         "backups, 0 otherwise."},
       spool_bytes{r, "quorate_backup_spool_bytes",
                   "Size of the changes that this member has spooled for --backup-url."} {}
 

@@ -26,6 +26,7 @@ struct Disk {
   // ---- Updated about once a second. Names: quorate_disk_<field>.
   Gauge wal_wait;  // .._seconds
   Gauge available_bytes;
+  Gauge data_directory_moved;  // quorate_..; 0 or 1
 };
 
 // Snapshots of the raft log and those that arrive as files. Names: etcd_snap_<field>_seconds.
@@ -45,13 +46,14 @@ struct Snap {
 struct Backup {
   explicit Backup(Registry& registry);
 
-  Gauge interval;         // .._seconds; 0 = no --backup-dir
-  Gauge last_success;     // .._timestamp_seconds; 0 = there is none
-  Counter failures;       // .._total
-  Gauge archive_age;      // .._seconds
-  Counter archive_gaps;   // .._total
-  Gauge bucket_age;       // .._seconds
-  Gauge bucket_interval;  // .._seconds
+  Gauge interval;            // .._seconds; 0 = no --backup-dir
+  Gauge last_success;        // .._timestamp_seconds; 0 = there is none
+  Counter failures;          // .._total
+  Gauge archive_age;         // .._seconds
+  Counter archive_gaps;      // .._total
+  Gauge bucket_age;          // .._seconds
+  Gauge bucket_interval;     // .._seconds
+  Gauge encryption_dropped;  // 0 or 1
   Gauge spool_bytes;
 };
 

@@ -56,7 +56,7 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
           password_options(runtime.config), runtime.secrets, password_worker_, runtime.loop)},
       response_budget_{runtime.config.limits.client_memory_bytes, listeners.limits.response_timeout,
                        runtime.timers, runtime.config.resources.memory_bytes},
-      inspector_{runtime, listeners, cluster, auditing},
+      inspector_{runtime, listeners, cluster, auditing, shed_lately_},
       services_{make_services(storage)},
       v2_context_{.replica = replica_,
                   .passwords = *passwords_,

@@ -39,6 +39,7 @@ void fill_bucket(const config::BackupConfig& config, const Uploader::Report& rep
   out.set_interval_seconds(std::chrono::ceil<std::chrono::seconds>(config.interval).count());
   out.set_continuous(config.is_continuous);
   out.set_encrypted(!config.recipients.empty());
+  out.set_encryption_dropped(report.has_dropped_encryption);
   if (report.restorable) {
     out.set_restorable(true);
     // Rounded up, because a script may wait for 0.
@@ -55,11 +56,12 @@ void fill_bucket(const config::BackupConfig& config, const Uploader::Report& rep
 }  // namespace
 
 Inspector::Inspector(Runtime& runtime, const Listeners& listeners, Cluster& cluster,
-                     Auditing& auditing)
+                     Auditing& auditing, const metrics::Gauge& clients_shed)
     : runtime_{runtime},
       listeners_{listeners},
       cluster_{cluster},
       auditing_{auditing},
+      clients_shed_{clients_shed},
       backend_path_{data_layout(runtime.config.member).backend.string()},
       started_{runtime.clock.now()},
       poll_{runtime.loop.event_loop(), cluster.transport(), cluster.replica()},
@@ -109,6 +111,13 @@ void Inspector::add_settings(quoratepb::OverviewResponse& response) const {
   for (const std::string& setting : config::changed_settings(runtime_.config)) {
     response.add_settings(mend_utf8(setting));
   }
+}
+
+void Inspector::describe_self(quoratepb::MemberView& self) const {
+  self.set_data_moved(runtime_.metrics.disk.data_directory_moved.value() > 0);
+  self.set_root_password_unused(!runtime_.config.auth.root_password_variable.empty() &&
+                                !cluster_.replica().access().is_on());
+  self.set_clients_shed(static_cast<std::int64_t>(clients_shed_.value()));
 }
 
 void Inspector::describe(quoratepb::OverviewResponse& response) const {

@@ -22,7 +22,8 @@ namespace quorate {
 class Inspector final : public v3::Inspection {
  public:
   // The arguments must outlive this inspector.
-  Inspector(Runtime& runtime, const Listeners& listeners, Cluster& cluster, Auditing& auditing);
+  Inspector(Runtime& runtime, const Listeners& listeners, Cluster& cluster, Auditing& auditing,
+            const metrics::Gauge& clients_shed);
 
   // Ends the threads. Call before the storage closes. Requires: the loop is stopped.
   void close();
@@ -39,6 +40,7 @@ class Inspector final : public v3::Inspection {
   [[nodiscard]] bool is_wal_stalled() const override {
     return runtime_.metrics.disk.wal_wait.value() >= membership::kStallSeconds;
   }
+  void describe_self(quoratepb::MemberView& self) const override;
   void describe(quoratepb::OverviewResponse& response) const override;
   void add_settings(quoratepb::OverviewResponse& response) const override;
 
@@ -49,6 +51,7 @@ class Inspector final : public v3::Inspection {
   const Listeners& listeners_;
   Cluster& cluster_;
   Auditing& auditing_;
+  const metrics::Gauge& clients_shed_;
   const std::string backend_path_;
   const Clock::Steady started_;
   HealthPoll poll_;

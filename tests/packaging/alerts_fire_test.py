@@ -249,6 +249,18 @@ class Alerts(bucket_case.BucketCase):
         self.proxy.fault = lambda method, path: None
         self.all_clear()
 
+    def test_a_cluster_lacks_the_recipients_of_its_predecessor(self):
+        former = self.single(*self.flags, name="former")
+        self.await_uploaded(1)
+        former.stop()
+        member = self.watch(self.three())[0]
+        member.stop()
+        member.start(f"--backup-url={self.url}")
+        self.fires("BackupsUnencrypted")
+        member.stop()
+        member.start(*self.flags)
+        self.all_clear()
+
     def with_certificate(self, *flags):
         certificate, key = issue(self.directory, "server", days=90)
         members = self.three(f"--cert-file={certificate}", f"--key-file={key}", *flags)

@@ -1,5 +1,7 @@
 """The console shows the members, the load, the space, leases and backups, and what goes wrong."""
 
+import os
+
 from cluster_member import leader_of
 from console_case import ConsoleCase, main
 from member import Wrong, free_port, wait_for
@@ -115,6 +117,19 @@ class Links(ConsoleCase):
         second.stop()
         second.start()
         self.tab.sees(".health", "Healthy")
+
+
+class Setup(ConsoleCase):
+    def test_the_mistakes_of_a_member_show_on_the_others(self):
+        other = next(member for member in self.members if member is not self.member)
+        self.put("key")
+        other.stop()
+        other.environment = {"QUORATE_IMAGE_DATA_DIR": other.directory, "ETCD_ROOT_PASSWORD": "x"}
+        other.start()
+        os.rename(other.directory, f"{other.directory}.moved")
+        self.open("cluster")
+        self.tab.sees(".findings", f"ETCD_ROOT_PASSWORD of {other.name} protects nothing")
+        self.tab.sees(".findings", f"The data directory of {other.name} was moved")
 
 
 class Corruption(ConsoleCase):

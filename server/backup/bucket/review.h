@@ -20,8 +20,7 @@ struct Review {
   bool has_archived = false;
   std::vector<Stored> unchecked{};  // nobody has checked the writers of these objects
   Progress progress{};              // the expected and the listed objects together
-  // These two are only in the review of a prefix, before a history has begun.
-  std::size_t other_histories = 0;
+  std::size_t other_histories = 0;  // only in the review of a prefix, before a history has begun
   bool is_other_history_encrypted = false;  // unknown to a member with recipients
 };
 

@@ -163,6 +163,14 @@ void UploadNode::on(Listed event) {
     return state_.spool.gap_since.reset();
   }
   if (!has_worked) log_.info("reached the bucket", {{"backup-url", state_.policy.url}});
+  const bool lacks_encryption =
+      event.review->is_other_history_encrypted && !state_.progress.is_encrypted;
+  if (!std::exchange(state_.bucket.lacks_encryption, lacks_encryption) && lacks_encryption) {
+    log_.warn(
+        "the earlier backups in the prefix are encrypted, but the new ones will not be. If that is "
+        "a mistake, stop the server, delete the new history, and add --backup-recipients",
+        {{"backup-url", state_.policy.url}});
+  }
   if (!next) return;
   next->review = *std::move(event.review);
   next->ended = state_.seen.now;
@@ -249,6 +257,7 @@ void UploadNode::learn(const Progress& progress) {
   const Progress before = known;
   known.merge(progress);
   if (state_.policy.recipients != 0) known.is_encrypted = true;
+  if (known.is_encrypted) state_.bucket.lacks_encryption = false;
   if (state_.lacks_recipients() && !before.is_encrypted) {
     ++actions_.failure_count;
     log_.error(kLacksRecipients, {{"backup-url", state_.policy.url}});
@@ -386,12 +395,6 @@ void UploadNode::begin_history() {
         "the prefix has backups from another data directory; they stay until you delete them. If "
         "this server has lost its data, restore them with `quoratectl snapshot restore`",
         {{"backup-url", url}, {"histories", review.other_histories}});
-  }
-  if (review.is_other_history_encrypted) {
-    log_.warn(
-        "the earlier backups in the prefix are encrypted, but the new ones will not be. If that is "
-        "a mistake, stop the server, delete the new history, and add --backup-recipients",
-        {{"backup-url", url}});
   }
   // The id of a start is random. The time tells two copies of one process apart.
   const auto time = static_cast<std::uint64_t>(state_.seen.wall.time_since_epoch().count());

@@ -95,12 +95,13 @@ struct UploadState {
 
   struct Bucket {
     Phase phase = Phase::unlisted;
-    std::optional<Check> check{};  // has led to the phase
-    std::optional<Check> next{};   // runs, or waits for a round
-    Index checked_end{};           // a member has checked the writers of the changes up to here
-    Clock::Steady recheck_at{};    // of an incomplete listing
-    int loss_count = 0;            // since a whole history last passed its first check
-    Clock::Wall pruned_for{};      // the newest snapshot at the last run of retention
+    std::optional<Check> check{};   // has led to the phase
+    std::optional<Check> next{};    // runs, or waits for a round
+    Index checked_end{};            // a member has checked the writers of the changes up to here
+    Clock::Steady recheck_at{};     // of an incomplete listing
+    int loss_count = 0;             // since a whole history last passed its first check
+    Clock::Wall pruned_for{};       // the newest snapshot at the last run of retention
+    bool lacks_encryption = false;  // which another history in the prefix has
   } bucket{};
 
   struct Spool {
@@ -131,10 +132,9 @@ struct UploadState {
   Job changes{};
   Job snapshots{};
 
-  // True if the history is encrypted, and this member has no recipients.
-  [[nodiscard]] bool lacks_recipients() const;
-  [[nodiscard]] bool lacks_objects() const;    // incomplete or lost
-  [[nodiscard]] bool is_inconsistent() const;  // that, or diverged
+  [[nodiscard]] bool lacks_recipients() const;  // although its history is encrypted
+  [[nodiscard]] bool lacks_objects() const;     // incomplete or lost
+  [[nodiscard]] bool is_inconsistent() const;   // that, or diverged
   [[nodiscard]] Index peers_applied() const;
   // True if the wall clock was set since the last event, as after a suspend or a revert.
   [[nodiscard]] bool has_clock_jumped(const Observation& later) const;

@@ -18,8 +18,9 @@
 #include "server/v3/rpc/method.h"
 
 namespace quoratepb {
+class MemberView;
 class OverviewResponse;
-}
+}  // namespace quoratepb
 
 namespace quorate::v3 {
 
@@ -47,6 +48,8 @@ class Inspection {
   // The other voters, as far as this member knows them without asking.
   [[nodiscard]] virtual std::vector<membership::VoterLink> links_by_streams() const = 0;
   [[nodiscard]] virtual bool is_wal_stalled() const = 0;
+  // Adds the warnings about the data directory, the root password and shed clients.
+  virtual void describe_self(quoratepb::MemberView& self) const = 0;
   // Adds the connections, the backups, the certificates and the times to a response that has its
   // members.
   virtual void describe(quoratepb::OverviewResponse& response) const = 0;

@@ -83,8 +83,9 @@ void DiskMonitor::tick() {
 // The server goes on, as etcd does. After an exit, a supervisor could start it between the two
 // moves of a swap, and it would create an empty member/.
 void DiskMonitor::note_move(bool has_moved) {
-  const bool is_news = has_moved && moved_.value() == 0;
-  moved_.set(has_moved ? 1 : 0);
+  metrics::Gauge& moved = runtime_.metrics.disk.data_directory_moved;
+  const bool is_news = has_moved && moved.value() == 0;
+  moved.set(has_moved ? 1 : 0);
   if (!is_news) return;
   const config::MemberConfig& member = runtime_.config.member;
   runtime_.log.warn(

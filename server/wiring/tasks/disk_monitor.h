@@ -34,8 +34,6 @@ class DiskMonitor {
   WalPort& wal_;
   replica::Replica& replica_;
   LeaderStepDown& step_down_;
-  metrics::Gauge moved_{runtime_.metrics.registry, "quorate_data_directory_moved",
-                        "1 if the data directory was moved or mounted over, 0 otherwise."};
   bool is_full_ = false;
   bool is_measuring_ = false;
   WorkerThread worker_{"disks"};

@@ -121,7 +121,8 @@ bool Uploader::continue_stop() {
 
 Uploader::Report Uploader::report() const {
   const backup::UploadState& state = node_->state();
-  return {state.progress.snapshot, backup::restorable(state, observe()), backup::error_of(state)};
+  return {state.progress.snapshot, backup::restorable(state, observe()), backup::error_of(state),
+          state.bucket.lacks_encryption};
 }
 
 void Uploader::show_age() const {
@@ -150,6 +151,7 @@ void Uploader::step(backup::UploadEvent event) {
   const backup::UploadActions actions = node_->step(observe(), std::move(event));
   metrics_.failures.add(actions.failure_count);
   metrics_.archive_gaps.add(actions.gap_count);
+  metrics_.encryption_dropped.set(node_->state().bucket.lacks_encryption ? 1 : 0);
   if (actions.check_spool) check_spool(*actions.check_spool);
   if (actions.list) {
     listing_thread_.post([this, what = *actions.list] { post(backup::Listed{list(what)}); });
@@ -255,14 +257,23 @@ void Uploader::reopen_spool() {
 Result<backup::Review> Uploader::review_prefix() {
   const auto content = listing_bucket_.content();
   if (!content) return content.error();
-  backup::Review review{.other_histories = content->histories.size()};
+  return backup::Review{.other_histories = content->histories.size()};
+}
+
+Result<bool> Uploader::has_encrypted_history(const std::string& except) {
+  const auto content = listing_bucket_.content();
+  if (!content) return content.error();
+  Result<bool> found = false;
   for (const backup::HistoryFolder& folder : content->histories) {
-    if (!settings_.recipients.empty() || review.is_other_history_encrypted) break;
+    if (folder.history == except) continue;
     const auto listing = listing_bucket_.list(folder, backup::KnownStart::kNoEnd);
-    review.is_other_history_encrypted =
-        listing && std::ranges::any_of(listing->snapshots, &backup::Stored::is_encrypted);
+    if (!listing) {
+      found = listing.error();
+    } else if (std::ranges::any_of(listing->snapshots, &backup::Stored::is_encrypted)) {
+      return true;
+    }
   }
-  return review;
+  return found;
 }
 
 Result<backup::Review> Uploader::list(const backup::UploadActions::List& list) {
@@ -273,6 +284,12 @@ Result<backup::Review> Uploader::list(const backup::UploadActions::List& list) {
     return backup::review(list.expected, list.checked_end, *std::move(listing));
   };
   auto review = list.expected.history.empty() ? review_prefix() : review_history();
+  // Looks again until it has found none. A failure must not stop the uploads.
+  if (review && !list.expected.is_encrypted && is_other_history_encrypted_.value_or(true)) {
+    const auto found = has_encrypted_history(list.expected.history);
+    if (found) is_other_history_encrypted_ = *found;
+    review->is_other_history_encrypted = is_other_history_encrypted_.value_or(false);
+  }
   if (review && !std::exchange(has_checked_skew_, true)) {
     const auto& skew = listing_bucket_.client().transport().skew();
     if (skew) log_.warn(*skew, {{"backup-url", config_.url}});

@@ -9,13 +9,14 @@ import shutil
 import threading
 import time
 
-from bucket_case import BucketCase, hash_of, main
+from bucket_case import BucketCase, ctl, hash_of, main
 from member import text, wait_for
 from plain_client import request
 from slow_disk import delayed_syncs, is_strace_allowed
 from support.cluster import form, leader_of, start_all
 
 AGE = "quorate_backup_bucket_age_seconds"
+DROPPED = "quorate_backup_encryption_dropped"
 FAILED = "the backup to the bucket failed"
 
 
@@ -172,7 +173,28 @@ class RepairTest(BucketCase):
 
     def test_a_plain_history_beside_an_encrypted_one_gets_a_warning(self):
         await_safe(self.single(*self.flags))
-        self.single(f"--backup-url={self.url}", name="b").await_line("the new ones will not be")
+        plain = self.single(f"--backup-url={self.url}", "--backup-continuous", name="b")
+        plain.await_line("the new ones will not be")
+        await_safe(plain)
+        for flags, warns in (((), 1), (self.flags, 0)):
+            plain.stop()
+            await_safe(plain.start(*flags))
+            done = ctl("status", f"--endpoints={plain.url}", "--command-timeout=30s")
+            self.assertEqual((done.returncode, done.stdout.count("--backup-recipients"),
+                              plain.metric(DROPPED)), (warns,) * 3, done.stdout)
+
+    def test_each_member_warns_of_plain_uploads_until_the_encrypted_history_is_deleted(self):
+        former = self.single(*self.flags, name="former")
+        await_safe(former)
+        former.stop()
+        members = self.cluster("ab", f"--backup-url={self.url}")
+        wait_for("all have listed their history", lambda: all(
+            each.metric(AGE) < float("inf") for each in members))
+        self.assertEqual([each.metric(DROPPED) for each in members], [1, 1])
+        for key in self.keys(".age"):
+            self.store.ask("DELETE", f"/{self.bucket}/{key}")
+        wait_for("the warning clears", lambda: not any(each.metric(DROPPED) for each in members),
+                 120, pause=0.5)
 
     def test_a_follower_uploads_while_the_leader_still_waits_for_the_bucket(self):
         members, proxies = self.cluster_with_own_proxies()

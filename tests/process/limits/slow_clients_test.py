@@ -162,6 +162,7 @@ class OnTheMainThread(MemberCase):
         self.assertGreater(self.server.metric(SHED), 0)
         self.server.await_line("closed client connections to free memory")
         self.assertIn("client-memory", self.findings())
+        self.assertIn("clients_shed", self.server.ask("inspect/overview", {})["members"][0])
 
     def test_a_response_counts_until_it_has_left_the_kernel(self):
         self.server.put("a", "v" * 60_000)

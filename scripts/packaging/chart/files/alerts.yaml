@@ -208,3 +208,10 @@ groups:
         annotations:
           summary: The bucket of {{ $labels.job }} lacks the newest changes.
           runbook: docs/recovery.md#backups-are-late
+
+      - alert: QuorateBackupsUnencrypted
+        expr: max by (job, namespace) (quorate_backup_encryption_dropped{job=~".*quorate.*"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} uploads unencrypted backups beside encrypted ones."
+          runbook: docs/recovery.md#backups-are-not-encrypted

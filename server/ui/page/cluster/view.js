@@ -32,7 +32,7 @@ function figures(overview) {
     figure('Revision', count(revision),
       compactRevision > 0 ? `history since ${count(compactRevision)}` : 'never compacted'),
     figure('Data', size(bytesInUse), quota <= 0 ? 'no quota' : [
-      h('span.meter', {class: share > QUOTA_SHARE_MAX ? 'warning' : ''},
+      h('span.meter', {class: share >= QUOTA_SHARE_MAX ? 'warning' : ''},
         h('span', {style: {width: `${100 * share}%`}})),
       `of ${size(quota)}`]),
   ];

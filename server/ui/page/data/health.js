@@ -1,4 +1,5 @@
-// Says in words what is wrong with the cluster, and what to do.
+// Says in words what is wrong with the cluster, and what to do. The rules are those of
+// `quoratectl status`; tests/ui/findings_test.py holds both to one table.
 import {count, counted, duration, hexId, size} from './units.js';
 
 /** @typedef {import('../api/cluster.js').Overview} Overview */
@@ -6,6 +7,11 @@ import {count, counted, duration, hexId, size} from './units.js';
 
 export const QUOTA_SHARE_MAX = 0.8;
 const CERTIFICATE_SECONDS_MIN = 30 * 86400;
+const BACKUP_GRACE_SECONDS = 600;
+const CHANGES_LATE_SECONDS = 60;
+
+/** @param {number} interval  @returns {number} the age beyond which a snapshot is late */
+const lateAge = (interval) => BACKUP_GRACE_SECONDS + 1.5 * interval;
 
 /** @type {(title: string, advice: string) => Finding} */
 const bad = (title, advice) => ({level: 'bad', title, advice});
@@ -35,7 +41,10 @@ function* ofMembers({members, self}) {
         'Its server log has the details. Replace it with “quoratectl member replace”, or restore ' +
         'a snapshot if it is the only member.');
     }
-    if (!isConnected) {
+    if (!isConnected && member.clientUrls.length === 0) {
+      yield warning(`${name} was added, but has not started`,
+        'Start it with --join, or with the settings that “quoratectl member add” has printed.');
+    } else if (!isConnected) {
       yield warning(`${name} is unreachable`,
         `Check that it runs, and that ${self?.name ?? 'this member'} can reach its peer URL.`);
     } else if (isLagging) {
@@ -75,18 +84,55 @@ export function hasUnknownLinks({members}) {
 
 /** @param {Overview} overview */
 function* ofDisks({members}) {
+  const voters = members.filter((member) => !member.isLearner);
+  const areAllFull = voters.every((voter) => voter.isDiskFull);
+  const areHalfStalled = 2 * voters.filter((voter) => voter.isDiskStalled).length >= voters.length;
   for (const {name, isDiskFull, isDiskStalled, hasReadErrors, isCorrupt} of members) {
     if (isDiskFull) {
-      yield warning(`The disk of ${name} is full`,
+      yield (areAllFull ? bad : warning)(`The disk of ${name} is full`,
         'It refuses puts. Enlarge the disk, or delete other files there.');
-    }
-    if (isDiskStalled) {
-      yield warning(`The WAL of ${name} has stalled`, 'Check its disk, and what else uses it.');
+    } else if (isDiskStalled) {
+      yield (areHalfStalled ? bad : warning)(`The WAL of ${name} has stalled`,
+        'Check its disk, and what else uses it.');
     }
     if (hasReadErrors && !isCorrupt) {
       yield warning(`${name} cannot read its disk`, 'Look for I/O errors in the kernel log.');
     }
   }
+}
+
+/** @param {Overview} overview */
+function* ofClients({members}) {
+  for (const {name, lacksClientMemory, clientsShed} of members) {
+    if (lacksClientMemory) {
+      yield warning(`${name} delays reads, because slow clients hold its memory`,
+        'Let clients paginate long responses, or raise the member’s memory limit.');
+    } else if (clientsShed > 0) {
+      yield warning(`${name} has recently cut off ${counted(clientsShed, 'client')} to free memory`,
+        'Its server log has an address. Repair that client, or raise the member’s memory limit.');
+    }
+  }
+}
+
+/** @param {Overview} overview */
+function* ofSetup({members}) {
+  for (const {name, hasMovedData, hasUnusedPassword} of members) {
+    if (hasMovedData) {
+      yield warning(`The data directory of ${name} was moved or mounted over`,
+        'Its next start will not find its writes. Undo the move or the mount before a restart.');
+    }
+    if (hasUnusedPassword) {
+      yield warning(`ETCD_ROOT_PASSWORD of ${name} protects nothing: authentication is disabled`,
+        'Run “quoratectl user add root” and “quoratectl auth enable”, or remove the variable.');
+    }
+  }
+}
+
+/** @param {Overview} overview */
+function* ofAudit({auditLinesLost}) {
+  if (auditLinesLost === 0) return;
+  yield warning(`The audit log has lost ${counted(auditLinesLost, 'line')}`,
+    'Check that the output of --audit-log has space and keeps up.');
 }
 
 /** @param {Overview} overview */
@@ -97,7 +143,8 @@ function* ofSpace({alarms, members, bytesInUse, quota}) {
       'The cluster refuses new data. Delete keys, compact, and run “quoratectl alarm disarm”.' :
       'Its data differs from that of the others. Replace it, and run “quoratectl alarm disarm”.');
   }
-  if (quota > 0 && bytesInUse > quota * QUOTA_SHARE_MAX) {
+  const hasAlarm = alarms.some(({alarm}) => alarm === 'NOSPACE');
+  if (!hasAlarm && quota > 0 && bytesInUse >= quota * QUOTA_SHARE_MAX) {
     yield warning(`The data takes ${size(bytesInUse)} of the quota of ${size(quota)}`,
       'Delete keys and compact the history, or raise --quota-backend-bytes.');
   }
@@ -105,10 +152,11 @@ function* ofSpace({alarms, members, bytesInUse, quota}) {
 
 /** @param {Overview} overview */
 function* ofBackups({backup, time, uptime}) {
-  const age = time - backup.time;
+  const age = backup.time ? time - backup.time : uptime;
   if (backup.error) {
-    yield bad('The backups need attention', backup.error);
-  } else if (backup.interval > 0 && Math.min(age, uptime) > 2 * backup.interval) {
+    yield warning('The backups need attention', backup.error);
+  } else if (backup.interval > 0 && uptime > BACKUP_GRACE_SECONDS &&
+    age > lateAge(backup.interval)) {
     const title = backup.time ? `The last backup is ${duration(age)} old` : 'No backup exists yet';
     yield warning(title, 'Look for the cause in this member’s server log.');
   }
@@ -118,9 +166,15 @@ function* ofBackups({backup, time, uptime}) {
 function* ofBucket({bucket, uptime}) {
   if (!bucket) return;
   const age = bucket.isRestorable ? Math.min(bucket.age, uptime) : uptime;
-  const late = !bucket.isRestorable ? 600 : bucket.isContinuous ? 60 : 2 * bucket.interval;
+  const late = !bucket.isRestorable ? BACKUP_GRACE_SECONDS :
+    bucket.isContinuous ? CHANGES_LATE_SECONDS : lateAge(bucket.interval);
+  if (bucket.hasDroppedEncryption) {
+    yield warning(`The backups are not encrypted, although ${bucket.url} holds encrypted ones`,
+      'Restart all members with --backup-recipients, then delete the unencrypted objects. To ' +
+      'stop encrypting, give all members another prefix in --backup-url.');
+  }
   if (bucket.error) {
-    yield bad('The backups to the bucket need attention', bucket.error);
+    yield warning('The backups to the bucket need attention', bucket.error);
   } else if (age > late) {
     yield warning(`The bucket lacks the changes of ${duration(age)}`,
       'The object storage may be slow. Check the server logs of all members.');
@@ -132,7 +186,7 @@ function* ofCertificates({certificates, time}) {
   for (const {purpose, subject, notAfter} of certificates) {
     const advice = `Replace the certificate of ${subject}.`;
     if (notAfter <= time) {
-      yield bad(`The ${purpose} certificate has expired`, advice);
+      yield warning(`The ${purpose} certificate has expired`, advice);
     } else if (notAfter - time < CERTIFICATE_SECONDS_MIN) {
       yield warning(`The ${purpose} certificate expires in ${duration(notAfter - time)}`, advice);
     }
@@ -141,6 +195,7 @@ function* ofCertificates({certificates, time}) {
 
 /** @param {Overview} overview  @returns {Finding[]} the worst first; without outOfService() */
 export const findings = (overview) =>
-  [ofSpace, ofMembers, ofLinks, ofDisks, ofBackups, ofBucket, ofCertificates]
+  [ofSpace, ofMembers, ofLinks, ofDisks, ofClients, ofSetup, ofBackups, ofBucket, ofAudit,
+    ofCertificates]
     .flatMap((check) => [...check(overview)])
     .sort((a, b) => a.level.localeCompare(b.level));

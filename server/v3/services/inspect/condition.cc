@@ -67,6 +67,10 @@ void merge_condition(const std::string& serialized, quoratepb::OverviewResponse&
     if (told->disk_full()) member.set_disk_full(true);
     if (told->read_errors()) member.set_read_errors(true);
     if (told->disk_stalled()) member.set_disk_stalled(true);
+    if (told->data_moved()) member.set_data_moved(true);
+    if (told->root_password_unused()) member.set_root_password_unused(true);
+    if (told->reads_wait()) member.set_reads_wait(true);
+    if (told->clients_shed() > 0) member.set_clients_shed(told->clients_shed());
     for (const std::uint64_t to : told->dials()) note_dial(member, to, true);
     for (const std::uint64_t to : told->cannot_dial()) note_dial(member, to, false);
     if (told->lag_known() && is_of_leader) add_lag(told->lag_entries(), member);
@@ -89,6 +93,10 @@ quoratepb::OverviewResponse condition_of(const Services& services) {
       out.set_disk_full(services.replica.quota().is_disk_full());
       out.set_read_errors(services.maintenance.has_failed_read());
       out.set_disk_stalled(is_wal_stalled(services));
+      out.set_reads_wait(services.budget.is_starved());
+      if (services.inspection != nullptr) services.inspection->describe_self(out);
+      // A starting member may not have enabled authentication yet.
+      if (services.phase == Phase::starting) out.clear_root_password_unused();
     }
     if (const auto position = position_of(services, member.id)) {
       add_lag(commit.value() - std::min(commit, *position).value(), out);

@@ -1,0 +1,145 @@
+"""The console and `quoratectl status` draw the same conclusions from the same Overview.
+
+    findings_test.py --server PROGRAM --ctl PROGRAM [unittest's arguments]
+
+A real member would need hours to reach the thresholds, so a stub sends each case's Overview.
+"""
+
+import importlib
+import json
+import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+from console_case import ConsoleCase, main
+from grpc_calls import grpc, learn_messages
+from support.program import take_program
+
+CTL = take_program("--ctl")
+NOW, HOUR, DAY = int(time.time()), 3600, 86400
+LATE = HOUR + HOUR // 2 + 600  # docs/status.md: half an interval and ten minutes of grace
+IDS = {"a": 1, "b": 2, "c": 3}
+
+
+def backup(age, **more):
+    return {"backup": {"interval_seconds": HOUR, "last_time": age and NOW - age, **more}}
+
+
+def bucket(age, **more):
+    return {"backup": {"bucket": {"url": "s3://b/p", "interval_seconds": HOUR, "age_seconds": age,
+                                  "restorable": age is not None, **more}}}
+
+
+def certificate(left):
+    return {"certificates": [{"purpose": "peer", "subject": "a", "not_after": NOW + left}]}
+
+
+def up(seconds):
+    return {"uptime_seconds": seconds}
+
+
+# How the Overview of the leader, a, differs from a healthy one; a member's name stands for its
+# MemberView. Then the health, and for each finding some words that both programs say.
+CASES = [
+    ({}, "healthy"),
+    (backup(LATE), "healthy"),
+    (backup(LATE + 1), "warning", "backup"),
+    (backup(600, interval_seconds=60), "healthy"),
+    (backup(DAY) | up(600), "healthy"),
+    (backup(DAY) | up(601), "warning", "backup"),
+    (backup(None) | up(LATE), "healthy"),
+    (backup(None) | up(LATE + 1), "warning", "backup"),
+    (backup(1, last_error="no space"), "warning", "need attention"),
+    (bucket(LATE), "healthy"),
+    (bucket(LATE + 1), "warning", "changes"),
+    (bucket(60, continuous=True), "healthy"),
+    (bucket(61, continuous=True), "warning", "changes"),
+    (bucket(DAY, continuous=True) | up(60), "healthy"),
+    (bucket(None) | up(600), "healthy"),
+    (bucket(None) | up(601), "warning", "changes"),
+    (bucket(0, error="denied"), "warning", "need attention"),
+    (bucket(0, encryption_dropped=True), "warning", "are not encrypted"),
+    ({"audit_lines_lost": 2}, "warning", "has lost 2 lines"),
+    (certificate(30 * DAY + HOUR), "healthy"),
+    (certificate(30 * DAY - 1), "warning", "expires in"),
+    (certificate(-1), "warning", "expired"),
+    ({"db_size_in_use": 799}, "healthy"),
+    ({"db_size_in_use": 800}, "warning", "quota"),
+    ({"db_size_in_use": 1000, "alarms": [{"memberID": 1, "alarm": "NOSPACE"}]}, "failing",
+     "NOSPACE"),
+    ({"alarms": [{"memberID": 2, "alarm": "CORRUPT"}]}, "failing", "CORRUPT"),
+    ({"b": {"damaged": True, "read_errors": True}}, "warning", "corruption"),
+    ({"b": {"read_errors": True}}, "warning", "b cannot read its disk"),
+    ({"b": {"disk_full": True, "disk_stalled": True}}, "warning", "disk of b is full"),
+    (dict.fromkeys("abc", {"disk_full": True}), "failing", "a is full", "b is full", "c is full"),
+    ({"b": {"disk_stalled": True}}, "warning", "b has stalled"),
+    (dict.fromkeys("bc", {"disk_stalled": True}), "failing", "b has stalled", "c has stalled"),
+    ({"b": {"data_moved": True}}, "warning", "directory of b was moved"),
+    ({"b": {"root_password_unused": True}}, "warning", "of b protects nothing"),
+    ({"b": {"reads_wait": True, "clients_shed": 3}}, "warning", "b delays reads"),
+    ({"b": {"clients_shed": 3}}, "warning", "b has recently cut off 3 clients"),
+    ({"b": {"lag_known": True, "lag_entries": 5001, "lagging": True}}, "warning", "entries behind"),
+    ({"b": {"cannot_dial": [3]}}, "warning", "b cannot dial c"),
+    (dict.fromkeys("ac", {"cannot_dial": [2]}) | {"b": {"connected": False, "client_urls": []}},
+     "warning", "b was added, but has not started"),
+]
+
+
+class Findings(ConsoleCase):
+    names = ("alpha",)  # serves the page
+
+    def setUp(self):
+        super().setUp()
+        learn_messages(self.directory)
+        self.json_format = importlib.import_module("google.protobuf.json_format")
+        self.response_type = importlib.import_module("inspect_pb2").OverviewResponse
+        self.urls = {name: self.stub(name) for name in IDS}
+
+    def stub(self, name):
+        overview = grpc.unary_unary_rpc_method_handler(
+            lambda *_: self.overview(name).SerializeToString())
+        server = grpc.server(ThreadPoolExecutor(1), [
+            grpc.method_handlers_generic_handler("quoratepb.Inspect", {"Overview": overview})])
+        port = server.add_insecure_port("127.0.0.1:0")
+        server.start()
+        self.addCleanup(server.stop, None)
+        return f"http://127.0.0.1:{port}"
+
+    def overview(self, name):
+        members = [{"id": number, "name": each, "client_urls": [self.urls[each]], "connected": True,
+                    "dials": set(IDS.values()) - {number}} | self.case.get(each, {})
+                   for each, number in IDS.items()]
+        own = {field: self.case[field] for field in self.case.keys() - IDS if name == "a"}
+        return self.response_type(header={"cluster_id": 1, "member_id": IDS[name]}, members=members,
+                                  leader=1, quota=1000, time=NOW, **up(DAY) | own)
+
+    def status(self):
+        done = subprocess.run([CTL, f"--endpoints={self.urls['a']}", "--command-timeout=30s",
+                               "status", "-w", "json"], capture_output=True, check=False)
+        found = json.loads(done.stdout)
+        return found["health"], [each["problem"] for each in found["findings"]]
+
+    def console(self):
+        body = self.json_format.MessageToJson(self.overview("a"), preserving_proto_field_name=True)
+        found = self.tab.run(f"""(async () => {{
+          window.fetch = async () => Response.json({body});
+          const overview = await (await import('/ui/api/cluster.js')).readOverview();
+          return (await import('/ui/data/health.js')).findings(overview);
+        }})()""")
+        level = found[0]["level"] if found else "healthy"
+        return level.replace("bad", "failing"), [each["title"] for each in found]
+
+    def test_both_agree_with_the_table(self):
+        self.open("access")
+        self.tab.sees(".health", "Healthy")
+        for self.case, health, *words in CASES:
+            for program in (self.status, self.console):
+                with self.subTest(program.__name__, case=self.case):
+                    found, problems = program()
+                    self.assertEqual((found, len(problems)), (health, len(words)), problems)
+                    for each, problem in zip(words, problems):
+                        self.assertIn(each, problem)
+
+
+if __name__ == "__main__":
+    main()

@@ -273,6 +273,7 @@ class Keeping(BucketCase):
 
     def test_old_snapshots_go_but_not_the_last_and_a_locked_bucket_is_no_failure(self):
         self.proxy.fault = lambda method, _: (403, "AccessDenied") if method == "DELETE" else None
+        self.proxy.skew_seconds = 10  # the store's times have whole seconds
         live = self.single(*self.flags, "--backup-interval=1s", "--backup-max-age=1ms")
         self.rotate(live, 3)
         live.await_line("failed to remove old backups")
@@ -280,7 +281,6 @@ class Keeping(BucketCase):
         self.assertEqual(live.metric("quorate_backup_failures_total"), 0)
         self.succeeds("status", f"--endpoints={live.url}")
         self.proxy.fault = lambda *_: None
-        self.proxy.skew_seconds = 10  # the store's times have whole seconds
         self.rotate(live, 1)
         wait_for("one snapshot is left", lambda: len(self.keys("/snapshots/")) == 1, pause=0.2)
         self.assertEqual(revision_of(self.restored()), revision_of(live))

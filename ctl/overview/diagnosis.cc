@@ -32,10 +32,16 @@ bool is_missing(const MemberState& member) {
   return !member.responds && member.is_connected != true;
 }
 
+// A member that has no descriptors or memory for another client still serves its metrics.
+bool rejects_clients(const MemberState& member) {
+  return member.responds && member.has_leader && member.connect_failure == ConnectFailure::closed;
+}
+
 std::string advice_on_error(const MemberState& member) {
   const ConnectFailure failure = member.connect_failure;
   if (is_of_tls(failure) || failure == ConnectFailure::closed) {
-    return "Check the scheme of the endpoint (http or https), and --cacert, --cert and --key.";
+    return "Check the scheme of the endpoint (http or https), and --cacert, --cert and --key. "
+           "The server log may say why it rejects connections.";
   }
   if (client::serves_no_clients(member.error)) return std::string{v3::kPeerPortAdvice};
   std::string advice = "Check that the server runs, and that --endpoints names it.";
@@ -173,6 +179,11 @@ void Judge::check_quorum() {
                   return each.is_read_replica && each.serves == true;
                 });
   if (has_quorum_) return;
+  if (any_voter(rejects_clients)) {
+    return fail("The cluster rejects new clients.", "unknown-quorum",
+                "There is a leader, but no read could check the quorum.",
+                "Connected clients may still be served.");
+  }
   if (!any_voter(&MemberState::responds)) {
     std::string advice = "Check that the voting members run, and name them in --endpoints.";
     // Without a login, a read replica looks like any learner.
@@ -386,6 +397,11 @@ void Judge::check_member(const MemberState& member) {
                     member.clients_shed == 1 ? "client" : "clients"),
         "Its server log has the reason and an address. Repair a stalled client, or raise the "
         "member's memory limit.");
+  }
+  if (rejects_clients(member)) {
+    return add(Health::warning, "connections", name + " closes new client connections.",
+               "If its server log says \"too many connections\", stop some clients, or raise its "
+               "limit of open files or of memory.");
   }
   if (!has_quorum_) return;
   if (member.is_starting) {

@@ -242,10 +242,10 @@ MemberState state_of(const Visit& visit) {
       .id = visit.member_id(), .name = visit.endpoint(), .endpoint = visit.endpoint()};
   if (visit.certificate) member.certificates = {*visit.certificate};
   member.responds = member.id != 0;
+  member.connect_failure = visit.connect_failure();
   if (!member.responds) {
     member.is_waiting = visit.is_waiting();
     member.error = visit.error();
-    member.connect_failure = visit.connect_failure();
     return member;
   }
   take_metrics(visit.metrics(), member);

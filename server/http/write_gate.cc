@@ -50,6 +50,9 @@ class WriteGate::Write final : public net::Responder, public MemoryQueue::Place 
       return last_chunk_charge_.set(exchange_->holder(), bytes.size());
     }
     responder_->on_body(bytes);
+    if (state_ == State::reserved && received_bytes_ > reserved_bytes_) {
+      upload_.set(exchange_->holder(), received_bytes_);
+    }
     if (state_ == State::small && exchange_->is_open() && !is_small()) reserve();
   }
   void on_end() override {
@@ -98,10 +101,13 @@ class WriteGate::Write final : public net::Responder, public MemoryQueue::Place 
     commit_.clear();
   }
 
+  // Most bodies without a length are far below the limit, so several must fit. One that outgrows
+  // its reservation takes more without waiting, or partly received uploads could block each other.
   void reserve() {
     net::Holder& holder = exchange_->holder();
-    const std::size_t bytes =
-        std::min(length_.value_or(gate_.limits_.unknown_bytes), gate_.uploads_.awaited_bytes_max());
+    const std::size_t most = gate_.uploads_.awaited_bytes_max();
+    const std::size_t bytes = length_ ? std::min(*length_, most)
+                                      : std::min(gate_.limits_.unknown_bytes, net::margin_of(most));
     if (gate_.uploads_.admit(holder, bytes)) return begin_upload(bytes);
     enter(State::held);
     gate_.uploads_.add(*this, holder, bytes);
@@ -126,6 +132,7 @@ class WriteGate::Write final : public net::Responder, public MemoryQueue::Place 
   void begin_upload(std::size_t bytes) {
     if (state_ == State::held) responder_->on_held(false);
     enter(State::reserved);
+    reserved_bytes_ = bytes;
     upload_.set(exchange_->holder(), bytes);
     exchange_->hold_body(false);
   }
@@ -172,6 +179,7 @@ class WriteGate::Write final : public net::Responder, public MemoryQueue::Place 
   net::ExchangePtr exchange_;
   net::ResponderPtr responder_;
   std::size_t received_bytes_ = 0;
+  std::size_t reserved_bytes_ = 0;
   std::string prefix_;
   std::string last_chunk_;  // gRPC serves a message as soon as it has the last byte
   net::Charge last_chunk_charge_{Use::input};

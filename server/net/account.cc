@@ -98,7 +98,7 @@ bool Holder::must_await_turn() const {
 // ---- Measured memory
 
 Account::Account(std::size_t limit, std::size_t memory)
-    : limit_{std::min(limit, kNoLimit)},
+    : limit_{std::min({limit, memory, kNoLimit})},
       memory_{std::min(memory, kNoLimit)},
       margin_{std::clamp(kMarginBytesMin, margin_of(memory_), large_part(memory_))} {}
 
@@ -148,11 +148,13 @@ void Account::shed(Shed what, std::size_t bytes, Held held, Rank rank) {
   }
 }
 
+// A watcher resumes at its revision, so it pays before a somewhat larger backup.
 void Account::end_stalled(Use stalled, std::size_t bytes) {
   const auto held = [stalled](const Holder& holder) { return holder.bytes(stalled); };
   shed(stalled == Use::stalled_input ? Shed::stalled_uploads : Shed::stalled_responses, bytes, held,
        [&](const Holder& each) {
-         return std::pair{each.is_authenticated() ? 0 : 1, held(each)};
+         return std::pair{each.is_authenticated() ? 0 : 1,
+                          each.is_watching() ? held(each) : margin_of(held(each))};
        });
 }
 

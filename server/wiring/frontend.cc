@@ -79,6 +79,10 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
       peer_routes_{bootstrap::Side::peers, [&cluster] { return cluster.watch().report(); },
                    raft_handlers_} {
   cluster.add_to_dump(response_budget_.account());
+  if (response_budget_.bytes_max() < runtime.config.limits.client_memory_bytes) {
+    runtime.log.warn("--client-memory-bytes exceeds the memory limit, which applies instead",
+                     {{"client-memory-bytes", response_budget_.bytes_max()}});
+  }
   if (has_shrunk_response_budget(runtime.config)) {
     // Beyond this, the account would close the connection. An error tells the client more.
     response_budget_.allow_overdraft([memory = runtime.config.resources.memory_bytes] {

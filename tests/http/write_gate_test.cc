@@ -149,6 +149,14 @@ TEST_CASE("an upload waits for its whole length, and is refused only if no other
   CHECK_FALSE(next.seen->is_ended);
 }
 
+TEST_CASE("uploads without a length share the budget, and count with what they have sent") {
+  GateWorld world;
+  for (int i = 0; i < 8; ++i) CHECK_FALSE(world.begin(0).is_held());
+  world.uploads[0].send(2 * kWrite);
+  CHECK_FALSE(world.uploads[0].is_held());
+  CHECK(world.begin(0).is_held());
+}
+
 TEST_CASE("partly received uploads that fill the input all finish") {
   GateWorld world;
   for (int i = 0; i < 100; ++i) world.begin();

@@ -59,6 +59,23 @@ TEST_CASE("the largest stalled transfers end, anonymous ones first, and no more 
   CHECK_FALSE(moving.is_closed);
 }
 
+TEST_CASE("stalled watchers end before a backup, but not before a much larger response") {
+  AccountWorld world;
+  const HoldingClient& backup = world.add(Use::stalled_output, 512 * kKiB);
+  const HoldingClient& watcher = world.add(Use::stalled_output, 256 * kKiB);
+  world.add(Use::stalled_output, 10 * kMiB);
+  watcher.holder->set_watching();
+  world.account->end_stalled(Use::stalled_output, kKiB);
+  CHECK_FALSE(watcher.is_closed);
+  world.account->end_stalled(Use::stalled_output, kKiB);
+  CHECK(watcher.is_closed);
+  CHECK_FALSE(backup.is_closed);
+}
+
+TEST_CASE("a budget beyond the memory would let nobody wait") {
+  CHECK(Account{2048 * kMiB, 256 * kMiB}.limit() == 256 * kMiB);
+}
+
 TEST_CASE("measured memory decides who is closed, not the charges") {
   AccountWorld world;
   const HoldingClient& client = world.add(Use::standing, 300 * kMiB);

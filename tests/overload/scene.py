@@ -67,14 +67,19 @@ class Scene:
 
         leader, follower = ((each.host, each.port) for each in self._members.values())
         canaries = self._canaries
-        # The healthy clients have their own process, so that the others cannot delay them.
+        # The healthy clients have their own processes, so that others cannot delay them, and a
+        # burst cannot stretch a pause into a stall.
         healthy = tuple(each for each in self._plan.groups if each.behaviour is Behaviour.BURSTING)
         others = tuple(each for each in self._plan.groups if each not in healthy)
+        paced = tuple(each for each in healthy if each.pause_seconds or each.bytes_per_second)
+        quick = tuple(each for each in healthy if each not in paced)
         with (gathered(others, leader, follower, self._token) as crowd,
-              gathered(healthy, leader, follower, self._token) as bursts):
+              gathered(paced, leader, follower, self._token) as ordinary,
+              gathered(quick, leader, follower, self._token) as bursts):
             with self.report.checking():
                 wait("the crowd arrives", crowd.has_settled)
                 wait("the bursts are served", bursts.has_settled)
+                wait("the ordinary clients are served", ordinary.has_settled)
                 goals = {canary: canary.rounds + ROUNDS for canary in canaries}
                 wait("the canary completes its rounds",
                      lambda: all(canary.rounds >= goal for canary, goal in goals.items()))
@@ -83,7 +88,7 @@ class Scene:
                     canary.stop_writing()
                 self._check_events()
             self.report.seconds = [each for canary in canaries for each in canary.caller.seconds]
-            self.report.outcomes = crowd.leave() + bursts.leave()
+            self.report.outcomes = crowd.leave() + bursts.leave() + ordinary.leave()
         self.report.failures += [
             f"a healthy burst is not served: {each}" for each in self.report.outcomes
             if each.group in healthy and each.served < each.group.clients

@@ -552,9 +552,16 @@ void Http2Session::look_soon() {
 }
 
 // No frame reaches a client that does not read its socket. Only a reset frees the kernel's buffers.
+// A paused process with no other stream loses its connection too: gRPC then reports UNAVAILABLE.
 void Http2Session::shed(Shed what) {
   if (session_ == nullptr) return;
-  if (what == Shed::connection || (is_blocked_ && stalls_.output.is_stalled())) {
+  const auto is_stalled = [&](const Http2Stream& stream) {
+    return what == Shed::stalled_uploads ? stalls_.input.is_stalled() && stream.is_uploading()
+                                         : stream.stalled_bytes(stalls_.output) > 0;
+  };
+  const bool is_quiet = timers_.now() - last_heard_ >= kStallTime - kMoment;
+  if (what == Shed::connection || (is_blocked_ && stalls_.output.is_stalled()) ||
+      (is_quiet && std::ranges::all_of(streams_, is_stalled))) {
     go_away(NGHTTP2_ENHANCE_YOUR_CALM, "the member is short of memory");
     if (!is_blocked_) fill_output();
     send_output();
@@ -562,10 +569,7 @@ void Http2Session::shed(Shed what) {
     return on_closed({});
   }
   for (Http2Stream& stream : streams_) {
-    const bool is_stalled = what == Shed::stalled_uploads
-                                ? stalls_.input.is_stalled() && stream.is_uploading()
-                                : stream.stalled_bytes(stalls_.output) > 0;
-    if (is_stalled) stream.shed();
+    if (is_stalled(stream)) stream.shed();
   }
   stalls_.report(0);
 }

@@ -119,6 +119,10 @@ void Client::run_client(Time now) {
                                     data.size()) >= 0);
     has_news_ = true;
   }
+  if (group.pings && now % std::chrono::seconds{6} == Time{}) {
+    nghttp2_submit_ping(client_, NGHTTP2_FLAG_NONE, nullptr);
+    has_news_ = true;
+  }
   if (rounds_ < group.rounds && calls_.empty()) {
     ++rounds_;
     for (std::size_t i = 0; i < group.streams; ++i) ask();

@@ -43,6 +43,7 @@ struct Group {
   std::size_t pause_after = 0;     // bytes of bodies, again and again
   Time pause{};
   bool withholds_window = false;  // reads its socket, but no stream
+  bool pings = false;
   Outcome outcome{};
 };
 

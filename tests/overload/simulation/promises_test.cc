@@ -199,13 +199,16 @@ TEST_CASE("stalled transfers are ended only for another client that waits") {
   }
 }
 
-TEST_CASE("an unread stream is ended without its connection") {
-  World world{128};
-  const Outcome& unread = world.add({.path = "/list", .bytes = 28 * kMB, .withholds_window = true});
-  world.add({.path = "/list", .bytes = 28 * kMB, .start = 1s});
-  world.run();
-  CHECK(unread.cut == 1);
-  CHECK(world.open_connections() == 4);
+TEST_CASE("an unread stream is ended without its connection, unless its client is paused") {
+  for (const bool pings : {true, false}) {
+    World world{128};
+    const Outcome& unread =
+        world.add({.path = "/list", .bytes = 28 * kMB, .withholds_window = true, .pings = pings});
+    world.add({.path = "/list", .bytes = 28 * kMB, .start = 1s});
+    world.run();
+    CHECK(unread.cut == 1);
+    CHECK(world.open_connections() == (pings ? 4 : 3));
+  }
 }
 
 TEST_CASE("a later client passes a slow crowd, whose own waits end with an error") {

@@ -11,4 +11,7 @@ COMMIT = "3d697949"
 ACCEPTED: dict[tuple[str, str], str] = {
     ("tests", "ctl_compare_maintenance"): "`snapshot save` refused several endpoints",
     ("tests", "ctl_compare_members"): "`snapshot save` refused several endpoints",
+    ("tests", "ctl_lock Locks.test_terminate_passes_on_the_status_and_ends_leftovers"):
+        "`lock` exited with 0 after it had killed background work",
+    ("tests", "ctl_compare_concurrency"): "`lock` and `elect` name a foreign key on stderr",
 }

@@ -12,8 +12,10 @@ test_dep = declare_dependency(
 add_test_setup(
   'usual',
   exclude_suites : is_sanitized ? ['on-demand', 'release'] : ['on-demand'],
+  env : {'PYTHONPATH' : meson.current_source_dir()},  # for tests/support
   is_default : true,
 )
+python = find_program('/usr/bin/python3')
 
 # The order in which the tests start; those not named here follow. A test reads its entry with
 # `kwargs : schedule.get(NAME, {})`.
@@ -21,7 +23,8 @@ add_test_setup(
 measuring_tests = ['soak']
 # These keep a CPU busy. They run together, so that they slow down few tests with servers.
 computing_tests = [
-  'sim', 'sim_raft', 'sim_join', 'hostile_fuzz', 'peer_fuzz', 'etcd_files_fuzz', 'wal_fuzz',
+  'sim_1', 'sim_2', 'sim_3', 'sim_4',
+  'sim_raft', 'sim_join', 'hostile_fuzz', 'peer_fuzz', 'etcd_files_fuzz', 'wal_fuzz',
   'sim_sqlite', 'boltfile', 'config', 'datadir', 'sim_founding', 'etcd_directory', 'wal', 'mvcc',
   'sim_mistakes', 'sim_uploads', 'sim_overload',
 ]

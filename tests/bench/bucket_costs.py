@@ -2,7 +2,7 @@
 """Measures the cost of backups in a bucket: puts, memory, the age of the bucket, save and restore.
 It needs optimised programs, and MinIO in QUORATE_STORES (scripts/test downloads it):
 
-    QUORATE_STORES=build/stores/minio-server/bin tests/bench/bucket_costs.py \\
+    PYTHONPATH=tests QUORATE_STORES=build/stores/minio-server/bin tests/bench/bucket_costs.py \\
       --server build/release/server/quorate --ctl build/release/ctl/quoratectl \\
       --load build/release/tests/bench/load/quorate-load
 
@@ -13,17 +13,13 @@ import os
 import re
 import statistics
 import subprocess
-import sys
 import tempfile
 import time
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "process"))
-
-import object_store  # noqa: E402
-from cluster_member import ClusterMember  # noqa: E402
-from support.program import arguments, skip  # noqa: E402
-from support.waiting import wait_for  # noqa: E402
+from support import object_store
+from support.cluster_member import ClusterMember
+from support.program import arguments, skip
+from support.waiting import wait_for
 
 URL = "s3://ready/costs"  # Store makes this bucket
 

@@ -1,6 +1,5 @@
 """Defragments a file with a third in use, beside one writer: scripts/bench --only defrag."""
 
-import base64
 import concurrent.futures
 import functools
 import time
@@ -11,6 +10,7 @@ from kv_steps import Store
 from results import Sample
 from scenario import Bench, Scenario, Step
 from servers import PROBE, TIMEOUT, Failure, Member
+from support.encoding import b64
 
 SECTION = "defragmentation of one server"
 MEGABYTES = {"100 MB": 100, "2 GB": 2000}
@@ -20,7 +20,7 @@ PUT_PAUSE_SECONDS = 0.01
 
 def key(number: int) -> str:
     """A key of `quorate-load fill`, for the JSON gateway."""
-    return base64.b64encode(b"%064d" % number).decode()
+    return b64(b"%064d" % number)
 
 
 def seconds_of(member: Member, path: str, request: dict[str, Any]) -> float:

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """Tests how scripts/bench turns samples into tables and a chart. Starts no server."""
 
 import dataclasses

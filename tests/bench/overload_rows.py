@@ -26,7 +26,7 @@ PLAN = Plan(apis=(Api.GRPC, Api.JSON, Api.WEBSOCKET), groups=tuple(
 @functools.cache
 def load_grpc() -> None:
     """Only this row needs python3-grpcio."""
-    from grpc_calls import learn_messages
+    from support.clients.grpc_calls import learn_messages
     with tempfile.TemporaryDirectory() as directory:
         learn_messages(directory)
 

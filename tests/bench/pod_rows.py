@@ -1,12 +1,12 @@
 """The published rows of Kubernetes' load: pods on three members, with TLS."""
 
-import base64
 from collections.abc import Iterator
 from dataclasses import dataclass
 
 from results import Sample
 from scenario import Bench, Outcome, Scenario, Step
 from servers import Failure, wait_for
+from support.encoding import b64
 
 SECTION = "Kubernetes' pods"
 FIXED_RATE = 300  # updates a second of a large cluster
@@ -27,7 +27,7 @@ class Pods:
 
     def create(self, bench: Bench) -> None:
         """Does nothing if the store has pods."""
-        first, end = (base64.b64encode(b"/registry/pods" + last).decode() for last in (b"/", b"0"))
+        first, end = (b64(b"/registry/pods" + last) for last in (b"/", b"0"))
         found = wait_for("a count of the pods", lambda: bench.cluster.leader().call(
             "kv/range", {"key": first, "range_end": end, "count_only": True}))
         if not int(found.get("count", 0)):

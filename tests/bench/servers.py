@@ -7,19 +7,16 @@ import os
 import shutil
 import ssl
 import subprocess
-import sys
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-sys.path.append(str(Path(__file__).resolve().parents[1]))
-
-from support import waiting  # noqa: E402
-from support.certificates import make_certificates  # noqa: E402
-from support.ports import free_port  # noqa: E402
-from support.server import Server  # noqa: E402
+from support import waiting
+from support.certificates import make_certificates
+from support.ports import free_port
+from support.server import Server
 
 TIMEOUT = 1800  # seconds, for anything that should end by itself
 PROBE = {"key": "cHJvYmU="}  # a request for a key that no load uses

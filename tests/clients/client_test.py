@@ -1,8 +1,8 @@
 """Shared by the tests of real clients: starts one fresh server, chosen on the command line.
 
-    with_CLIENT.py --server PROGRAM      any server with etcd's flags
-    with_CLIENT.py --server etcd         the real one, out of QUORATE_PEERS: it proves the
-                                         expectations
+    scripts/test tests/clients/with_curl.py [--server etcd] [CLASS[.CASE]...]
+
+With `--server etcd`, the real etcd proves the expectations.
 
 A program exits with 77 (skipped) when its client is not installed.
 """
@@ -10,21 +10,16 @@ A program exits with 77 (skipped) when its client is not installed.
 import argparse
 import importlib
 import json
-import os
-import ssl
 import subprocess
 import sys
 import tempfile
 import unittest
 import urllib.request
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path += [TESTS, os.path.join(TESTS, "conformance")]
-
-from support.certificates import make_certificates  # noqa: E402
-from support.etcd import require as peer_program  # noqa: E402
-from support.lone_server import LoneServer  # noqa: E402
-from support.program import skip  # noqa: E402
+from support.certificates import tls_in
+from support.etcd import require as peer_program
+from support.lone_server import LoneServer
+from support.program import skip
 
 CLIENT_SECONDS = 60  # a client that takes longer is stuck
 
@@ -62,36 +57,17 @@ def run(command, stdin=b"", env=None):
                           timeout=CLIENT_SECONDS, check=False)
 
 
-def tls_in(directory):
-    """Makes certificates. Returns flags for a server that demands them, and a client context."""
-    make_certificates(directory)
-
-    def path(name):
-        return os.path.join(directory, name)
-
-    context = ssl.create_default_context(cafile=path("ca.crt"))
-    context.load_cert_chain(path("user.crt"), path("user.key"))
-    flags = ["--cert-file", path("server.crt"), "--key-file", path("server.key"),
-             "--trusted-ca-file", path("ca.crt"), "--client-cert-auth"]
-    return flags, context
-
-
 def main(with_tls=False, flags=()):
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True, metavar="PROGRAM")
-    parser.add_argument("--only", metavar="WORD", help="cases with this in their names")
-    args = parser.parse_args()
+    args, sys.argv[1:] = parser.parse_known_args()
     is_etcd = args.server == "etcd"
     program = peer_program("etcd") if is_etcd else args.server
-    loader = unittest.TestLoader()
-    if args.only:
-        loader.testNamePatterns = [f"*{args.only}*"]
     with tempfile.TemporaryDirectory(prefix="quorate-clients-") as directory:
         tls_flags, context = tls_in(directory) if with_tls else ([], None)
         ClientTest.certificates = directory if with_tls else None
         with LoneServer("etcd" if is_etcd else "quorate", program, [*flags, *tls_flags], directory,
                         context) as ClientTest.server:
-            suite = loader.loadTestsFromModule(sys.modules["__main__"])
-            result = unittest.TextTestRunner(verbosity=2).run(suite)
+            result = unittest.main(exit=False, verbosity=2).result
             ClientTest.server.check_alive()
     return 0 if result.wasSuccessful() and result.testsRun else 1

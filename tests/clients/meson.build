@@ -8,7 +8,7 @@ foreach client : [
   foreach name, server : servers
     test(
       client + '_' + name,
-      find_program('/usr/bin/python3'),
+      python,
       args : ['-B', files('with_' + client + '.py'), '--server', server],
       suite : name == 'etcd' ? 'on-demand' : 'clients',
       timeout : 300,

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """curl on the JSON gateway and the other HTTP paths, over HTTP/1.1."""
 
 import base64
@@ -8,13 +7,10 @@ import subprocess
 import sys
 
 from client_test import ClientTest, main, run, skip
+from support.encoding import b64, key_value
 from support.waiting import Wrong, wait_for
 
 CURL = shutil.which("curl") or skip("no curl")
-
-
-def coded(text):
-    return base64.b64encode(text.encode()).decode()
 
 
 class CurlTest(ClientTest):
@@ -39,21 +35,21 @@ class CurlTest(ClientTest):
 
     def put(self, key, value):
         """The revision of the put."""
-        response = self.post("/v3/kv/put", {"key": coded(key), "value": coded(value)})
+        response = self.post("/v3/kv/put", key_value(key, value))
         return int(response["header"]["revision"])
 
     def value(self, key, **more):
-        response = self.post("/v3/kv/range", {"key": coded(key), **more})
+        response = self.post("/v3/kv/range", {"key": b64(key), **more})
         return base64.b64decode(response["kvs"][0]["value"]).decode() if "kvs" in response else None
 
 
 class Keys(CurlTest):
     def test_put_and_range(self):
         revision = self.put(self.prefix, "value")
-        response = self.post("/v3/kv/range", {"key": coded(self.prefix)})
+        response = self.post("/v3/kv/range", {"key": b64(self.prefix)})
         self.assertEqual(response["count"], "1")
         self.assertEqual(response["kvs"], [{
-            "key": coded(self.prefix), "value": coded("value"), "version": "1",
+            "key": b64(self.prefix), "value": b64("value"), "version": "1",
             "create_revision": str(revision), "mod_revision": str(revision)}])
 
     def test_old_values(self):
@@ -67,41 +63,41 @@ class Keys(CurlTest):
         for key in "abc":
             self.put(self.prefix + key, key)
         response = self.post("/v3/kv/range", {
-            "key": coded(self.prefix), "range_end": coded(self.prefix[:-1] + "0"), "limit": 2})
-        self.assertEqual([kv["value"] for kv in response["kvs"]], [coded("a"), coded("b")])
+            "key": b64(self.prefix), "range_end": b64(self.prefix[:-1] + "0"), "limit": 2})
+        self.assertEqual([kv["value"] for kv in response["kvs"]], [b64("a"), b64("b")])
         self.assertEqual((response["count"], response["more"]), ("3", True))
 
     def test_delete(self):
         self.put(self.prefix, "v")
-        response = self.post("/v3/kv/deleterange", {"key": coded(self.prefix), "prev_kv": True})
+        response = self.post("/v3/kv/deleterange", {"key": b64(self.prefix), "prev_kv": True})
         self.assertEqual(response["deleted"], "1")
-        self.assertEqual(response["prev_kvs"][0]["value"], coded("v"))
+        self.assertEqual(response["prev_kvs"][0]["value"], b64("v"))
         self.assertIsNone(self.value(self.prefix))
 
     def test_compare_and_swap(self):
-        key = coded(self.prefix)
+        key = b64(self.prefix)
         revision = self.put(self.prefix, "old")
         swap = {
             "compare": [{"key": key, "target": "MOD", "modRevision": str(revision)}],
-            "success": [{"requestPut": {"key": key, "value": coded("new")}}],
+            "success": [{"requestPut": {"key": key, "value": b64("new")}}],
             "failure": [{"requestRange": {"key": key}}],
         }
         self.assertTrue(self.post("/v3/kv/txn", swap)["succeeded"])
         response = self.post("/v3/kv/txn", swap)
         self.assertNotIn("succeeded", response)
         found = response["responses"][0]["response_range"]
-        self.assertEqual(found["kvs"][0]["value"], coded("new"))
+        self.assertEqual(found["kvs"][0]["value"], b64("new"))
 
     def test_compaction(self):
         old = self.put(self.prefix, "old")
         new = self.put(self.prefix, "new")
         self.post("/v3/kv/compaction", {"revision": str(new), "physical": True})
-        self.assertEqual(self.refused("/v3/kv/range", {"key": coded(self.prefix),
+        self.assertEqual(self.refused("/v3/kv/range", {"key": b64(self.prefix),
                                                        "revision": old}),
                          "etcdserver: mvcc: required revision has been compacted")
 
     def test_errors(self):
-        self.assertEqual(self.refused("/v3/kv/put", {"value": coded("v")}),
+        self.assertEqual(self.refused("/v3/kv/put", {"value": b64("v")}),
                          "etcdserver: key is not provided")
         status, _ = self.curl("/v3/kv/put", "-d", "{")
         self.assertEqual(status, 400)
@@ -176,12 +172,12 @@ class Metrics(CurlTest):
                  "pending_events_total")
         before = self.scraped(prefix)
         first = self.put(self.prefix + "a", "1")
-        last = coded(self.prefix[:-1] + "0")
+        last = b64(self.prefix[:-1] + "0")
         streams = [
-            self.watch(key=coded(self.prefix + "a")),
-            self.watch(key=coded(self.prefix), range_end=last),
-            self.watch(key=coded(self.prefix), range_end=last, start_revision=first),
-            self.watch(key=coded(self.prefix), start_revision=first + 1_000_000),
+            self.watch(key=b64(self.prefix + "a")),
+            self.watch(key=b64(self.prefix), range_end=last),
+            self.watch(key=b64(self.prefix), range_end=last, start_revision=first),
+            self.watch(key=b64(self.prefix), start_revision=first + 1_000_000),
         ]
         self.put(self.prefix + "a", "2")
         self.put(self.prefix + "b", "1")

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """Shell scripts around curl and v2: how services find each other and share jobs."""
 
 import shutil

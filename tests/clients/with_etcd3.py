@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """python3-etcd3, a client on Google's gRPC: keys, transactions, watches, leases, locks."""
 
 import sys

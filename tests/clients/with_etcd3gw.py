@@ -1,17 +1,12 @@
-#!/usr/bin/python3 -B
 """python3-etcd3gw, OpenStack's client on the JSON gateway."""
 
-import base64
 import sys
 
 from client_test import CLIENT_SECONDS, ClientTest, main, require_module
+from support.encoding import b64, key_value
 
 etcd3gw = require_module("etcd3gw.client")
 exceptions = require_module("etcd3gw.exceptions")
-
-
-def coded(text):
-    return base64.b64encode(text.encode()).decode()
 
 
 class GatewayTest(ClientTest):
@@ -57,7 +52,7 @@ class Keys(GatewayTest):
     def test_options_of_the_request(self):
         for key in "abc":
             self.client.put(self.prefix + key, key)
-        end = coded(self.prefix + "z")
+        end = b64(self.prefix + "z")
         found = self.client.get(self.prefix, range_end=end, limit=2)
         self.assertEqual(found, [b"a", b"b"])
         found = self.client.get(self.prefix, range_end=end, keys_only=True)
@@ -106,16 +101,16 @@ class Swap(GatewayTest):
         self.assertEqual(self.client.get(self.prefix), [b"two"])
 
     def test_transaction(self):
-        key = coded(self.prefix)
+        key = b64(self.prefix)
         transaction = {
             "compare": [{"key": key, "target": "VERSION", "result": "EQUAL", "version": "0"}],
-            "success": [{"request_put": {"key": key, "value": coded("v")}},
+            "success": [{"request_put": {"key": key, "value": b64("v")}},
                         {"request_range": {"key": key}}],
             "failure": [{"request_delete_range": {"key": key}}],
         }
         response = self.client.transaction(transaction)
         self.assertTrue(response["succeeded"])
-        self.assertEqual(response["responses"][1]["response_range"]["kvs"][0]["value"], coded("v"))
+        self.assertEqual(response["responses"][1]["response_range"]["kvs"][0]["value"], b64("v"))
         response = self.client.transaction(transaction)
         self.assertNotIn("succeeded", response)
         self.assertEqual(response["responses"][0]["response_delete_range"]["deleted"], "1")
@@ -141,7 +136,7 @@ class Watches(GatewayTest):
 
     def test_once(self):
         revision = self.client.transaction({"success": [
-            {"request_put": {"key": coded(self.prefix), "value": coded("v")}}]})
+            {"request_put": key_value(self.prefix, "v")}]})
         revision = revision["header"]["revision"]
         event = self.client.watch_once(self.prefix, CLIENT_SECONDS, start_revision=revision)
         self.assertEqual(event["kv"]["value"], b"v")
@@ -180,10 +175,10 @@ class Locks(GatewayTest):
     def test_of_the_server(self):
         """The Lock service, which the client has no method for."""
         taken = self.client.post(self.client.get_url("/lock/lock"),
-                                 json={"name": coded(self.prefix)})
+                                 json={"name": b64(self.prefix)})
         self.client.post(self.client.get_url("/lock/unlock"), json={"key": taken["key"]})
         again = self.client.post(self.client.get_url("/lock/lock"),
-                                 json={"name": coded(self.prefix)})
+                                 json={"name": b64(self.prefix)})
         self.assertNotEqual(again["key"], taken["key"])
 
 

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """Debian's etcdctl 3.4.23: the everyday commands with all their flags."""
 
 import json

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """ETCDCTL_API=2 etcdctl: the everyday commands of v2."""
 
 import os

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """The npm package etcd3: keys, transactions, watches, leases, locks, elections.
 
 It is not in Debian. scripts/test gets it from npm, puts it under build/npm, and sets NODE_PATH.

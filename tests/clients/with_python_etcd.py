@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """Debian's python3-etcd, which speaks v2: keys, watches, locks, elections, users."""
 
 import sys

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """The same clients over TLS, with a certificate of their own and without one."""
 
 import os

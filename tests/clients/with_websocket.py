@@ -1,18 +1,13 @@
-#!/usr/bin/python3 -B
 """python3-websocket on the streams of the JSON gateway, as scripts in browsers use them."""
 
-import base64
 import json
 import sys
 import urllib.request
 
 from client_test import CLIENT_SECONDS, ClientTest, main, require_module
+from support.encoding import b64, key_value
 
 websocket = require_module("websocket")
-
-
-def coded(text):
-    return base64.b64encode(text.encode()).decode()
 
 
 class WebsocketTest(ClientTest):
@@ -29,7 +24,7 @@ class WebsocketTest(ClientTest):
             return json.load(response)
 
     def put(self, value):
-        self.call("/v3/kv/put", {"key": coded(self.prefix), "value": coded(value)})
+        self.call("/v3/kv/put", key_value(self.prefix, value))
 
     def ask(self, client, request):
         client.send(json.dumps(request))
@@ -44,7 +39,7 @@ class WebsocketTest(ClientTest):
 
 class Watching(WebsocketTest):
     def watch(self, client, **options):
-        created = self.ask(client, {"create_request": {"key": coded(self.prefix), **options}})
+        created = self.ask(client, {"create_request": {"key": b64(self.prefix), **options}})
         self.assertTrue(created["result"]["created"])
         return created["result"]
 
@@ -54,7 +49,7 @@ class Watching(WebsocketTest):
         for value in ("one", "two"):
             self.put(value)
             [event] = self.response(client)["result"]["events"]
-            self.assertEqual(event["kv"]["value"], coded(value))
+            self.assertEqual(event["kv"]["value"], b64(value))
 
     def test_many_watches_and_a_cancel(self):
         client = self.connect("/v3/watch")
@@ -68,7 +63,7 @@ class Watching(WebsocketTest):
         client = self.connect("/v3/watch")
         self.watch(client, start_revision="1")
         events = self.response(client)["result"]["events"]
-        self.assertEqual(events[-1]["kv"]["value"], coded("one"))
+        self.assertEqual(events[-1]["kv"]["value"], b64("one"))
 
     def test_a_large_event_is_one_message(self):
         client = self.connect("/v3/watch")
@@ -76,11 +71,11 @@ class Watching(WebsocketTest):
         value = "x" * 400_000
         self.put(value)
         [event] = self.response(client)["result"]["events"]
-        self.assertEqual(event["kv"]["value"], coded(value))
+        self.assertEqual(event["kv"]["value"], b64(value))
 
     def test_a_message_in_chunks(self):
         client = self.connect("/v3/watch")
-        request = json.dumps({"create_request": {"key": coded(self.prefix)}})
+        request = json.dumps({"create_request": {"key": b64(self.prefix)}})
         send = websocket.ABNF.create_frame
         client.send_frame(send(request[:9], websocket.ABNF.OPCODE_TEXT, 0))
         client.ping("are you there?")
@@ -91,7 +86,7 @@ class Watching(WebsocketTest):
 
     def test_a_binary_message_is_as_good(self):
         client = self.connect("/v3/watch")
-        client.send_binary(json.dumps({"create_request": {"key": coded(self.prefix)}}).encode())
+        client.send_binary(json.dumps({"create_request": {"key": b64(self.prefix)}}).encode())
         self.assertTrue(self.response(client)["result"]["created"])
 
     def test_goodbye(self):

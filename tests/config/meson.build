@@ -27,13 +27,13 @@ test(
 )
 test(
   'named_flags',
-  find_program('/usr/bin/python3'),
+  python,
   args : ['-B', files('named_flags_test.py'), quorate, quoratectl],
   timeout : 120,
 )
 test(
   'typed_input',
-  find_program('/usr/bin/python3'),
+  python,
   args : ['-B', files('typed_input_test.py'), '--server', quorate, '--ctl', quoratectl],
   timeout : 180,
 )

@@ -1,9 +1,5 @@
-#!/usr/bin/python3 -B
 """Every flag and command that a message or a help page names must exist, and the manual lists
-every flag of the server that etcd does not have.
-
-    named_flags_test.py SERVER CTL
-"""
+every flag of the server that etcd does not have."""
 
 import functools
 import os

@@ -1,31 +1,25 @@
-#!/usr/bin/python3 -B
-"""Passwords, paths, names and certificates, as scripts and editors hand them to both programs.
-
-    typed_input_test.py --ctl PROGRAM --server PROGRAM
-"""
+"""Passwords, paths, names and certificates, as scripts and editors hand them to both programs."""
 
 import http.server
 import os
 import pathlib
 import socket
 import subprocess
-import sys
 import threading
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process"))
-from member import WAIT_SECONDS, free_port  # noqa: E402
-from member_case import MemberCase, main  # noqa: E402
-from support.certificates import issue, openssl, revoke  # noqa: E402
-from support.program import take_program  # noqa: E402
+from support.cases.member_case import MemberCase, main
+from support.certificates import issue, openssl, revoke
+from support.ctl import run_ctl
+from support.ports import free_port
+from support.waiting import WAIT_SECONDS
 
 
 class CtlCase(MemberCase):
     def ctl(self, url, *words, stdin=""):
-        return subprocess.run([CTL, *words[:1 if words[0] == "--v2" else 0], f"--endpoints={url}",
-                               *(word for word in words if word != "--v2")],
-                              input=stdin, capture_output=True, text=True, timeout=WAIT_SECONDS,
-                              cwd=self.directory, env={**os.environ, "HOME": self.path("home")},
-                              check=False)
+        return run_ctl(*words[:1 if words[0] == "--v2" else 0], f"--endpoints={url}",
+                       *(word for word in words if word != "--v2"), input=stdin,
+                       timeout=WAIT_SECONDS, cwd=self.directory,
+                       variables={"HOME": self.path("home")})
 
     def succeeds(self, *arguments, **more):
         done = self.ctl(*arguments, **more)
@@ -216,5 +210,4 @@ class Certificates(CtlCase):
 
 
 if __name__ == "__main__":
-    CTL = take_program("--ctl")
     main()

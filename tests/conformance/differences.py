@@ -5,7 +5,7 @@ and fails the run too when all themes ran, unless it is one that comes and goes.
 as in the shell.
 """
 
-from harness.compare import ABSENT, Accepted
+from conformance.harness.compare import ABSENT, Accepted
 
 
 def cases(prefix, names, path, reason, **options):

@@ -1,9 +1,9 @@
 # Compares Quorate with a real etcd. Skipped without etcd (QUORATE_PEERS) or the Python packages.
 test(
   'conformance',
-  find_program('/usr/bin/python3'),
+  python,
   args : [
-    files('run.py'),
+    '-B', files('run.py'),
     '--quorate', quorate,
     '--generated', meson.current_build_dir() / 'generated',
   ],

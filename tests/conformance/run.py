@@ -1,7 +1,6 @@
-#!/usr/bin/python3
 """Sends the same requests to etcd and to quorate and compares the responses field by field.
 
-    run.py --etcd PATH --quorate PATH [--only THEME] [--verbose]
+    scripts/test tests/conformance/run.py [--only THEME] [--verbose]
 
 Each theme is a file in cases/: "lock" is lock.py, and "kv_put" is kv/put.py. A theme gets a fresh
 pair of servers and asks its steps in order, beside some other themes. Afterwards the whole key
@@ -23,20 +22,18 @@ import subprocess
 import sys
 import tempfile
 
-sys.dont_write_bytecode = True  # the source tree stays clean
-JOBS = 4  # concurrent themes; a theme spends most of its time waiting
-
-sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from support.etcd import require  # noqa: E402
-from support.lone_server import LoneServer  # noqa: E402
-from support.program import skip  # noqa: E402
-from support.waiting import Wrong  # noqa: E402
+from support.etcd import require
+from support.lone_server import LoneServer
+from support.program import skip
+from support.waiting import Wrong
 
 try:
-    from harness import compare, key_space, messages, steps
+    from conformance.harness import compare, key_space, steps
+    from support.clients import messages
 except ImportError as missing:
     skip(f"{missing}; install python3-protobuf and python3-hpack")
 
+JOBS = 4  # concurrent themes; a theme spends most of its time waiting
 # The longest come first.
 THEMES = [
     "auth",

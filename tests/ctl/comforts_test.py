@@ -1,13 +1,14 @@
-#!/usr/bin/python3 -B
-"""What quoratectl adds to etcdctl's commands: names of members, durations, counts and hints.
-
-    comforts_test.py --quoratectl PROGRAM --server PROGRAM
-"""
+"""What quoratectl adds to etcdctl's commands: names of members, durations, counts and hints."""
 
 import json
 import os
 
-from cluster_case import ClusterCase, endpoints, free_port, leader_of, main, wait_for
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.cluster import leader_of
+from support.ctl import endpoints
+from support.ports import free_port
+from support.waiting import wait_for
 
 
 class OneMember(ClusterCase):

@@ -1,8 +1,7 @@
-#!/usr/bin/env python3
 """Runs the same command lines with etcdctl and with quoratectl against real etcd servers and
 compares what they print and how they end.
 
-    compare.py --quoratectl PROGRAM CASES...          QUORATE_PEERS=DIR in the environment
+    scripts/test tests/ctl/compare/kv.case
 
 Every file of cases is played twice, each time on a fresh server with the same name, ports and
 token, so that ids, revisions and terms come out the same: first with etcdctl, then with
@@ -53,15 +52,13 @@ import tempfile
 import time
 import urllib.request
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path.append(TESTS)
-from support.certificates import make_certificates  # noqa: E402
-from support.cluster import form  # noqa: E402
-from support.etcd import peer_program, require  # noqa: E402
-from support.ports import free_port  # noqa: E402
-from support.program import skip  # noqa: E402
-from support.server import Server  # noqa: E402
-from support.waiting import WAIT_SECONDS, wait_for, wait_for_listener  # noqa: E402
+from support.certificates import make_certificates
+from support.cluster import form
+from support.etcd import peer_program, require
+from support.ports import free_port
+from support.program import skip
+from support.server import Server
+from support.waiting import WAIT_SECONDS, wait_for, wait_for_listener
 
 STUCK = "stuck"  # the status of a command that takes longer than WAIT_SECONDS
 # Lines of stderr that are not compared.
@@ -403,7 +400,7 @@ def compare(case, theirs, ours):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
-    parser.add_argument("--quoratectl", required=True)
+    parser.add_argument("--ctl", required=True)
     parser.add_argument("--server", help="instead of etcd: both programs must find it the same")
     parser.add_argument("--verbose", action="store_true", help="also show what agrees")
     parser.add_argument("cases", nargs="+")
@@ -414,7 +411,7 @@ def main():
     work = tempfile.mkdtemp(prefix="quorate-compare-")
     # Run quoratectl under the name etcdctl, so that both programs print the same name.
     ours = os.path.join(work, "etcdctl")
-    os.symlink(os.path.abspath(args.quoratectl), ours)
+    os.symlink(os.path.abspath(args.ctl), ours)
     failed = total = accepted = 0
     try:
         for path in args.cases:

@@ -1,7 +1,4 @@
-#!/usr/bin/python3 -B
 """Real shells complete keys and members, and a hostile key stays a key.
-
-    completion_test.py --quoratectl PROGRAM --server PROGRAM   QUORATE_PEERS=DIR in the environment
 
 The tests for zsh and fish are skipped where these shells are missing.
 """
@@ -9,10 +6,13 @@ The tests for zsh and fish are skipped where these shells are missing.
 import os
 import shutil
 import signal
-import subprocess
 import unittest
 
-from cluster_case import ENVIRONMENT, ClusterCase, endpoints, main, needs_etcd, wait_for
+from support.cases.cluster_case import ENVIRONMENT, ClusterCase
+from support.cases.member_case import main
+from support.ctl import endpoints, run_ctl
+from support.etcd import needs_etcd
+from support.waiting import wait_for
 
 HOSTILE = "evil $(touch run) `touch run`;'\"!x *?[a] {a,b} ~ & \\ é"
 SHELLS = {
@@ -31,9 +31,8 @@ class Completion(ClusterCase):
         self.at = endpoints(self.server)
 
     def candidates(self, line, shell="fish", **variables):
-        done = subprocess.run([self.quoratectl, "__complete", shell], input=f"quoratectl {line}",
-                              capture_output=True, text=True, check=False, timeout=10,
-                              env={**ENVIRONMENT, **variables})
+        done = run_ctl("__complete", shell, input=f"quoratectl {line}", timeout=10,
+                       env={**ENVIRONMENT, **variables})
         self.assertEqual(done.stderr, "")
         return done.stdout.splitlines() if done.returncode == 0 else None
 

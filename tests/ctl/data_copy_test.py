@@ -1,25 +1,22 @@
-#!/usr/bin/python3 -B
-"""`quoratectl --v2 backup` copies a server's data, and a server starts from the copy.
-
-    data_copy_test.py --quoratectl PROGRAM --server PROGRAM
-"""
+"""`quoratectl --v2 backup` copies a server's data, and a server starts from the copy."""
 
 import http.client
 import json
 import os
-import subprocess
 import threading
 
-from cluster_case import WAIT_SECONDS, ClusterCase, main
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.ctl import run_ctl
 from support.server import Server
+from support.waiting import WAIT_SECONDS
 
 COPIES = 5
 
 
 class DataCopyTest(ClusterCase):
     def ctl(self, *words):
-        return subprocess.run([self.quoratectl, *words], capture_output=True, text=True,
-                              check=False, timeout=WAIT_SECONDS, stdin=subprocess.DEVNULL)
+        return run_ctl(*words, timeout=WAIT_SECONDS)
 
     def backup(self, source, target):
         return self.ctl("--v2", "backup", "--data-dir", self.path(source), "--backup-dir",

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""`du` and `top` against Quorate and etcd.
-
-    du_top_test.py --quoratectl PROGRAM --server PROGRAM       QUORATE_PEERS=DIR in the environment
-"""
+"""`du` and `top` against Quorate and etcd."""
 
 import collections
 import contextlib
@@ -12,9 +8,13 @@ import re
 import termios
 import threading
 
-from cluster_case import ClusterCase, endpoints, main, needs_etcd, wait_for
-from member import text
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.ctl import endpoints
+from support.encoding import key_value
+from support.etcd import needs_etcd
 from support.seed import announced_seed
+from support.waiting import wait_for
 
 
 @contextlib.contextmanager
@@ -43,7 +43,7 @@ class OfBothServers:
         member = self.single()
         pairs = {"".join(rng.choices("ab/:", k=rng.randint(1, 8))): "v" * rng.randint(0, 300)
                  for _ in range(1500)}
-        puts = [{"request_put": {"key": text(k), "value": text(v)}} for k, v in pairs.items()]
+        puts = [{"request_put": key_value(k, v)} for k, v in pairs.items()]
         for at in range(0, len(puts), 100):
             member.ask("kv/txn", {"success": puts[at:at + 100]})
         for prefix, separator, depth, limit in (("", "/", 1, 10000), ("a", "/", 2, 7),

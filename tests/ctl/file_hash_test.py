@@ -1,23 +1,19 @@
-#!/usr/bin/python3 -B
 """`etcdutl hashkv` of a snapshot file equals what the server says of itself, before and after
-compactions.
-
-    file_hash_test.py --quoratectl PROGRAM --server PROGRAM
-"""
+compactions."""
 
 import json
 import os
-import subprocess
 
-from cluster_case import WAIT_SECONDS, ClusterCase, endpoints, main, needs_etcd
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.ctl import ctl_output, endpoints
+from support.etcd import needs_etcd
+from support.waiting import WAIT_SECONDS
 
 
 class FileHashTest(ClusterCase):
-    def run_ctl(self, *words):
-        done = subprocess.run([*words, "-w", "json"], capture_output=True, text=True, check=False,
-                              timeout=WAIT_SECONDS)
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return done.stdout
+    def run_ctl(self, program, *words):
+        return ctl_output(*words, "-w", "json", program=program, timeout=WAIT_SECONDS)
 
     def compare(self, role):
         utility = self.path("etcdutl")

@@ -1,14 +1,12 @@
 """A unittest case that runs `quoratectl lock` in the background, over a network that can pause."""
 
-import asyncio
 import contextlib
 import fcntl
-import functools
 import os
 import subprocess
-import threading
 
-from cluster_case import ENVIRONMENT, WAIT_SECONDS, ClusterCase, wait_for
+from support.cases.cluster_case import ENVIRONMENT, ClusterCase
+from support.waiting import WAIT_SECONDS, wait_for
 
 BUSY, LOST = 75, 76
 # The job $1. Its processes share a local file lock, which the kernel frees when the last one exits.
@@ -20,55 +18,6 @@ eval "$2"
 head -n 1 <&8 >/dev/null && : >"$1.finished"
 """
 IGNORES_SIGTERM = "trap '' TERM"
-
-
-@functools.cache
-def _relay_loop():
-    """One thread relays for all clients. A thread for each connection, as in `Relay`, would stall
-    the machine when 200 clients reconnect."""
-    loop = asyncio.new_event_loop()
-    threading.Thread(target=loop.run_forever, daemon=True).start()
-    return loop
-
-
-def _in_relay_thread(work):
-    return asyncio.run_coroutine_threadsafe(work, _relay_loop()).result()
-
-
-class Network:
-    """One client's way to the members. While it is paused, connections stay open."""
-
-    def __init__(self, members):
-        self._is_up, self._connections = asyncio.Event(), set()
-        self.resume()
-        self._relays = [_in_relay_thread(asyncio.start_server(
-            functools.partial(self._relay, each), each.host, 0)) for each in members]
-        self.endpoints = "--endpoints=" + ",".join(
-            "%s:%d" % relay.sockets[0].getsockname() for relay in self._relays)
-
-    def pause(self):
-        _in_relay_thread(self._switch(self._is_up.clear))
-
-    def resume(self):
-        _in_relay_thread(self._switch(self._is_up.set))
-
-    async def _switch(self, change):
-        change()
-
-    async def _relay(self, member, from_client, to_client):
-        self._connections.add(asyncio.current_task())  # asyncio keeps only a weak reference
-        with contextlib.suppress(OSError), contextlib.closing(to_client):
-            from_member, to_member = await asyncio.open_connection(member.host, member.port)
-            await asyncio.gather(self._copy(from_client, to_member),
-                                 self._copy(from_member, to_client))
-
-    async def _copy(self, source, target):
-        with contextlib.suppress(OSError):
-            while chunk := await source.read(65536):
-                await self._is_up.wait()
-                target.write(chunk)
-        await self._is_up.wait()
-        target.close()
 
 
 class Background:

@@ -1,7 +1,6 @@
-#!/usr/bin/python3 -B
 """Cron jobs contend for one lock with `lock --terminate`, and never overlap, whatever the faults.
 
-    lock_contention_test.py --quoratectl PROGRAM --server PROGRAM [--jobs N] [--without-terminate]
+    scripts/test tests/ctl/lock_contention_test.py [--jobs N] [--without-terminate]
 
 With --without-terminate the test must fail. --server may be etcd.
 """
@@ -14,9 +13,12 @@ import resource
 import signal
 import sys
 
-from cluster_case import leader_of, main, wait_for
-from lock_case import IGNORES_SIGTERM, LOST, LockCase, Network
+from lock_case import IGNORES_SIGTERM, LOST, LockCase
+from support.cases.member_case import main
+from support.cluster import leader_of
+from support.relay import Network
 from support.seed import announced_seed
+from support.waiting import wait_for
 
 FAULTS = ("leader kill", "network pause", "network pause and leader kill", "SIGSTOP", "SIGKILL")
 FAULTS_PER_JOB = 0.3

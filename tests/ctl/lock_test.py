@@ -1,7 +1,4 @@
-#!/usr/bin/python3 -B
 """`lock`, `elect` and `lease keep-alive` fail if they lose what they hold, and `lock` serves cron.
-
-    lock_test.py --quoratectl PROGRAM --server PROGRAM   QUORATE_PEERS=DIR in the environment
 """
 
 import os
@@ -12,10 +9,15 @@ import socket
 import subprocess
 from pathlib import Path
 
-from cluster_case import (ENVIRONMENT, WAIT_SECONDS, endpoints, free_port, leader_of, main,
-                          needs_etcd, wait_for)
-from lock_case import BUSY, IGNORES_SIGTERM, LOST, Background, LockCase, Network
-from support.waiting import paused
+from lock_case import BUSY, IGNORES_SIGTERM, LOST, Background, LockCase
+from support.cases.cluster_case import ENVIRONMENT
+from support.cases.member_case import main
+from support.cluster import leader_of
+from support.ctl import endpoints
+from support.etcd import needs_etcd
+from support.ports import free_port
+from support.relay import Network
+from support.waiting import WAIT_SECONDS, paused, wait_for
 
 LONG, SHORT = "--ttl=600", "--ttl=6"
 MODES = ("", "--terminate")

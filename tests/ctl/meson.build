@@ -1,6 +1,6 @@
 test(
   'password_prompt',
-  find_program('/usr/bin/python3'),
+  python,
   args : ['-B', files('password_prompt_test.py'), quoratectl],
 )
 
@@ -9,8 +9,8 @@ foreach name : [
 ]
   test(
     'ctl_' + name,
-    find_program('/usr/bin/python3'),
-    args : ['-B', files(name + '_test.py'), '--quoratectl', quoratectl, '--server', quorate],
+    python,
+    args : ['-B', files(name + '_test.py'), '--ctl', quoratectl, '--server', quorate],
     timeout : 120,
     kwargs : schedule.get('ctl_' + name, {}),
   )
@@ -20,8 +20,8 @@ foreach name : ['copy', 'edit', 'list', 'past', 'pattern', 'when']
   foreach suffix, server : {'' : ['--server', quorate], '_etcd' : []}
     test(
       'ctl_browse_' + name + suffix,
-      find_program('/usr/bin/python3'),
-      args : ['-B', files('browse' / name + '_test.py'), '--quoratectl', quoratectl, server],
+      python,
+      args : ['-B', files('browse' / name + '_test.py'), '--ctl', quoratectl, server],
       timeout : 300,
       kwargs : schedule.get('ctl_browse_' + name + suffix, {}),
     )
@@ -33,8 +33,8 @@ foreach name : ['export', 'import', 'key_flags']
   foreach suffix, server : {'' : ['--server', quorate], '_etcd' : []}
     test(
       'ctl_' + name + suffix,
-      find_program('/usr/bin/python3'),
-      args : ['-B', files('transfer' / name + '_test.py'), '--quoratectl', quoratectl, server],
+      python,
+      args : ['-B', files('transfer' / name + '_test.py'), '--ctl', quoratectl, server],
       timeout : 180,
       kwargs : schedule.get('ctl_' + name + suffix, {}),
     )
@@ -46,8 +46,8 @@ foreach name : [
 ]
   test(
     'ctl_' + name,
-    find_program('/usr/bin/python3'),
-    args : ['-B', files(name + '_test.py'), '--quoratectl', quoratectl, '--server', quorate],
+    python,
+    args : ['-B', files(name + '_test.py'), '--ctl', quoratectl, '--server', quorate],
     timeout : 180,
     kwargs : schedule.get('ctl_' + name, {}),
   )
@@ -56,17 +56,17 @@ endforeach
 foreach name : ['lock', 'lock_contention']
   test(
     'ctl_' + name,
-    find_program('/usr/bin/python3'),
-    args : ['-B', files(name + '_test.py'), '--quoratectl', quoratectl, '--server', quorate],
+    python,
+    args : ['-B', files(name + '_test.py'), '--ctl', quoratectl, '--server', quorate],
     timeout : 300,
     kwargs : schedule.get('ctl_' + name, {}),
   )
 endforeach
 test(
   'ctl_lock_contention_full',
-  find_program('/usr/bin/python3'),
+  python,
   args : [
-    '-B', files('lock_contention_test.py'), '--quoratectl', quoratectl, '--server', quorate,
+    '-B', files('lock_contention_test.py'), '--ctl', quoratectl, '--server', quorate,
     '--jobs=200',
   ],
   suite : 'on-demand',
@@ -115,7 +115,6 @@ test(
 )
 
 # The same command lines with etcdctl and with quoratectl, one test for each file of them.
-python = find_program('/usr/bin/python3')
 foreach cases : [
   'auth', 'auth_status', 'cluster', 'concurrency', 'kv', 'learners', 'lease', 'maintenance',
   'members', 'quota', 'txn', 'usage', 'v2_cluster', 'v2_keys', 'v2_off', 'v2_watch', 'watch',
@@ -124,7 +123,7 @@ foreach cases : [
     'ctl_compare_' + cases,
     python,
     args : [
-      files('compare.py'), '--quoratectl', quoratectl, files('compare' / cases + '.case'),
+      '-B', files('compare.py'), '--ctl', quoratectl, files('compare' / cases + '.case'),
     ],
     timeout : 300,
     kwargs : schedule.get('ctl_compare_' + cases, {}),
@@ -139,7 +138,7 @@ foreach cases : [
     'ctl_compare_' + cases + '_quorate',
     python,
     args : [
-      files('compare.py'), '--quoratectl', quoratectl, '--server', quorate,
+      '-B', files('compare.py'), '--ctl', quoratectl, '--server', quorate,
       files('compare' / cases + '.case'),
     ],
     suite : 'on-demand',

@@ -1,19 +1,18 @@
-#!/usr/bin/python3 -B
 """migrate v2-to-v3 copies a tree of etcd's v2 into another server, again and again.
-
-    migrate_test.py --quoratectl PROGRAM --server PROGRAM      QUORATE_PEERS=DIR in the environment
 
 Exit status 77 (skipped) when QUORATE_PEERS names no etcd.
 """
 
-import subprocess
 import tempfile
 
-from cluster_case import WAIT_SECONDS, ClusterCase, main
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.clients.v2_client import ask
+from support.ctl import run_ctl
 from support.etcd import ETCD, require
 from support.lone_server import LoneServer
 from support.ports import free_port
-from v2_client import ask
+from support.waiting import WAIT_SECONDS
 
 MANY = 250  # keys: more than one transaction takes
 
@@ -26,10 +25,7 @@ class MigrateTest(ClusterCase):
         cls.new = cls.enterClassContext(LoneServer("quorate", cls.program, [], f"{folder}/new"))
 
     def run_ctl(self, endpoints, words, status=0):
-        done = subprocess.run([self.quoratectl, *endpoints, *words], capture_output=True,
-                              text=True, check=False, timeout=WAIT_SECONDS,
-                              stdin=subprocess.DEVNULL)
-        self.assertEqual(done.returncode, status, done.stderr)
+        done = run_ctl(*endpoints, *words, status=status, timeout=WAIT_SECONDS)
         self.stderr = done.stderr
         return done.stdout if status == 0 else done.stderr
 

@@ -1,16 +1,14 @@
-#!/usr/bin/python3 -B
 """make-mirror gives each key one name, at the first start and at every later one, and writes
-nowhere else. A mirror that is stopped says how to go on.
-
-    mirror_test.py --quoratectl PROGRAM --server PROGRAM
-"""
+nowhere else. A mirror that is stopped says how to go on."""
 
 import re
 import signal
 import subprocess
 
-from cluster_case import WAIT_SECONDS, ClusterCase, main
-from support.waiting import Wrong, wait_for
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.ctl import CTL, ctl_output
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 GO_ON = re.compile(r"to resume, add --rev=(\d+)")
 
@@ -33,14 +31,10 @@ class Ctl:
         self.endpoint = f"127.0.0.1:{server.client_port}"
 
     def command(self, *words):
-        return [ClusterCase.quoratectl, "--endpoints=" + self.endpoint, *words]
+        return [CTL, "--endpoints=" + self.endpoint, *words]
 
     def __call__(self, *words):
-        done = subprocess.run(self.command(*words), capture_output=True, text=True, check=False,
-                              timeout=WAIT_SECONDS)
-        if done.returncode != 0:
-            raise AssertionError(f"{words}: {done.stderr}")
-        return done.stdout
+        return ctl_output("--endpoints=" + self.endpoint, *words, timeout=WAIT_SECONDS)
 
     def pairs(self):
         lines = self("get", "", "--from-key").splitlines()

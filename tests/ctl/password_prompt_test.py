@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""A password is not echoed while it is typed, and an interrupt restores the terminal.
-
-    password_prompt_test.py PROGRAM
-"""
+"""A password is not echoed while it is typed, and an interrupt restores the terminal."""
 
 import os
 import pty

@@ -1,15 +1,13 @@
-#!/usr/bin/python3 -B
-"""Command lines from the time of etcdctl 3.3 to 3.5, exactly as people type them.
-
-    recipes_test.py --quoratectl PROGRAM --server PROGRAM
-"""
+"""Command lines from the time of etcdctl 3.3 to 3.5, exactly as people type them."""
 
 import os
 import ssl
 
-from cluster_case import ClusterCase, endpoints, main
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
 from support.certificates import make_certificates
 from support.cluster import form, start_all
+from support.ctl import endpoints
 
 
 class RecipesTest(ClusterCase):

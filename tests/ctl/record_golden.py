@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes the expectations of printer_golden_test: what a real etcdctl prints for given responses.
 
-    QUORATE_PEERS=DIR tests/ctl/record_golden.py > tests/golden/ctl/etcdctl.golden
+    PYTHONPATH=tests QUORATE_PEERS=DIR tests/ctl/record_golden.py > tests/golden/ctl/etcdctl.golden
 
 The commands are played once for every form of output, each time on a fresh server with the same
 name and ports, so that the responses are the same. The protobuf form is the response itself.
@@ -12,8 +12,7 @@ import shlex
 import subprocess
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import compare  # noqa: E402
+import compare
 
 # The response type and the command. A command with an empty type is not recorded.
 COMMANDS = [
@@ -100,4 +99,5 @@ def main():
                 print("| " + text)
 
 
-main()
+if __name__ == "__main__":
+    main()

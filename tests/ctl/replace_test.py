@@ -1,12 +1,14 @@
-#!/usr/bin/python3 -B
-"""`member replace` and `member add --auto-promote`, against Quorate and etcd.
-
-    replace_test.py --quoratectl PROGRAM --server PROGRAM      QUORATE_PEERS=DIR in the environment
-"""
+"""`member replace` and `member add --auto-promote`, against Quorate and etcd."""
 
 import shutil
 
-from cluster_case import ClusterCase, endpoints, free_port, leader_of, main, needs_etcd, wait_for
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.cluster import leader_of
+from support.ctl import endpoints
+from support.etcd import needs_etcd
+from support.ports import free_port
+from support.waiting import wait_for
 
 STEPS = ("Adding", "Transferring", "Removing", "Done")
 # No election takes the leadership from the old member before the command moves it.

@@ -1,13 +1,9 @@
-#!/usr/bin/python3 -B
 """Files that people save with an editor and pass to quoratectl work in whatever form they were
-saved; values stay the very bytes.
+saved; values stay the very bytes."""
 
-    saved_files_test.py --quoratectl PROGRAM --server PROGRAM
-"""
-
-import subprocess
-
-from cluster_case import ClusterCase, main
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.ctl import ctl_output, endpoints
 
 TXN = 'version("größe") = "0"\n\nput größe "1 m"\n\nput größe "2 m"\n'
 PASSWORD = "geheim€\n"
@@ -28,11 +24,7 @@ class SavedFilesTest(ClusterCase):
         self.server = self.lone_server("a")
 
     def ctl(self, *words, stdin=b""):
-        done = subprocess.run(
-            [self.quoratectl, f"--endpoints=127.0.0.1:{self.server.client_port}", *words],
-            input=stdin, capture_output=True, check=False, timeout=60)
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return done.stdout
+        return ctl_output(endpoints(self.server), *words, input=stdin, text=False, timeout=60)
 
     def test_transactions(self):
         for name, form in FORMS.items():

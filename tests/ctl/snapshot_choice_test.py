@@ -1,18 +1,17 @@
-#!/usr/bin/python3 -B
-"""The member that `snapshot save` copies, in clusters of Quorate and of etcd.
-
-    snapshot_choice_test.py --quoratectl PROGRAM --server PROGRAM
-"""
+"""The member that `snapshot save` copies, in clusters of Quorate and of etcd."""
 
 import contextlib
 import glob
 import socket
 
-from cluster_case import ClusterCase, endpoints, leader_of, main, needs_etcd, wait_for
-from cluster_member import change_members
-from relay import Relay
-from support.cluster import start_all
-from support.waiting import paused
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.cluster import leader_of, start_all
+from support.cluster_member import change_members
+from support.ctl import endpoints
+from support.etcd import needs_etcd
+from support.relay import Relay
+from support.waiting import paused, wait_for
 
 
 class PeerRelay(Relay):

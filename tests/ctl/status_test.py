@@ -1,10 +1,5 @@
-#!/usr/bin/python3 -B
-"""`status`, and the cause of a timeout, against Quorate and etcd in good and bad times.
+"""`status`, and the cause of a timeout, against Quorate and etcd in good and bad times."""
 
-    status_test.py --quoratectl PROGRAM --server PROGRAM       QUORATE_PEERS=DIR in the environment
-"""
-
-import base64
 import contextlib
 import ctypes
 import json
@@ -13,79 +8,18 @@ import re
 import shutil
 import signal
 import socket
-import socketserver
 import threading
-import urllib.request
 from pathlib import Path
 
-from cluster_case import ClusterCase, endpoints, free_port, leader_of, main, needs_etcd, wait_for
-from cluster_member import change_members, start_all
-from support.certificates import issue
-
-
-class Listener(socketserver.ThreadingTCPServer):
-    """Keeps all that it receives. It greets as a server of HTTP/2, so that clients go on."""
-    heard = b""
-
-    class Handler(socketserver.BaseRequestHandler):
-        def handle(self):
-            with contextlib.suppress(ConnectionError):
-                data = self.request.recv(65536)
-                self.server.heard += data
-                if data.startswith(b"PRI"):
-                    self.request.sendall(bytes([0, 0, 0, 4, 0, 0, 0, 0, 0]))  # empty SETTINGS
-                    while data := self.request.recv(65536):
-                        self.server.heard += data
-
-
-class MetricsOnly(socketserver.ThreadingTCPServer):
-    """Passes on a member's /metrics, and responds to no gRPC call."""
-    daemon_threads = True
-
-    def __init__(self, member):
-        super().__init__(("127.0.0.1", 0), self.Handler)
-        self.member = member
-
-    class Handler(socketserver.BaseRequestHandler):
-        def handle(self):
-            with contextlib.suppress(ConnectionError):
-                if self.request.recv(65536).startswith(b"GET /metrics"):
-                    with urllib.request.urlopen(f"{self.server.member.url}/metrics") as page:
-                        body = page.read()
-                    self.request.sendall(
-                        b"HTTP/1.1 200 OK\r\ncontent-length: %d\r\n\r\n%s" % (len(body), body))
-                while self.request.recv(65536):
-                    pass
-
-
-class StatusCase(ClusterCase):
-    def report(self, *words, kinds=(), status=0):
-        """Waits for findings of these kinds. Returns the JSON, and keeps the text in self.text."""
-        seen = []
-
-        def is_there():
-            report = json.loads(self.ctl(*words, "status", "-w", "json", status=None))
-            seen[:] = [report, self.status]
-            found = sorted(finding["kind"] for finding in report["findings"])
-            if (found, self.status) != (sorted(kinds), status):
-                return False
-            self.screen = self.ctl(*words, "status", status=None)
-            return self.status == status
-        try:
-            wait_for(kinds, is_there)
-        except Exception as error:
-            self.fail(f"{error}: {seen}")
-        self.assertLessEqual(max(map(len, self.screen.splitlines())), 80, self.screen)
-        self.assertNotIn("\x1b", self.screen)
-        self.text = " ".join(self.screen.split())
-        return seen[0]
-
-    def member_with_tls(self, name, *flags):
-        """Returns a member that has not started, and its certificate, which lasts ten days."""
-        cert, key = issue(self.directory, "db", hosts="IP:127.0.0.1", days=10)
-        member = self.member(name, f"--cert-file={cert}", f"--key-file={key}", *flags)
-        member.url = member.url.replace("http:", "https:")
-        return member, cert
+from status_case import Listener, MetricsOnly, StatusCase
+from support.cases.member_case import main
+from support.cluster import leader_of, start_all
+from support.cluster_member import change_members
+from support.ctl import endpoints
+from support.encoding import b64
+from support.etcd import needs_etcd
+from support.ports import free_port
+from support.waiting import wait_for
 
 
 class OfBothServers:
@@ -501,7 +435,7 @@ class OfQuorate(OfBothServers, StatusCase):
         self.ctl(*v2, "user", "add", "ann:secret", status=None)
         stored = self.ctl(*v2, "--username=root:secret", "set", "k", "v", status=None)
         self.assertIn(b"GET /health", listener.heard)
-        for secret in (b"secret", base64.b64encode(b"root:secret")):
+        for secret in (b"secret", b64("root:secret").encode()):
             self.assertNotIn(secret, listener.heard)
         self.assertEqual(stored, "v\n")
 

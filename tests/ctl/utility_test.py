@@ -1,14 +1,11 @@
-#!/usr/bin/python3 -B
-"""`etcdutl` on the directory of a stopped server.
-
-    utility_test.py --quoratectl PROGRAM --server PROGRAM
-"""
+"""`etcdutl` on the directory of a stopped server."""
 
 import os
-import subprocess
 
-from cluster_case import ClusterCase, main
-from member import Member
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.ctl import run_ctl
+from support.member import Member
 
 
 class UtilityTest(ClusterCase):
@@ -21,7 +18,7 @@ class UtilityTest(ClusterCase):
         self.member.stop()
 
     def check(self, status, words_said, *words):
-        done = subprocess.run([self.utility, *words], capture_output=True, text=True, check=False)
+        done = run_ctl(*words, program=self.utility)
         self.assertEqual((done.returncode, done.stdout), (status, ""), done.stderr)
         self.assertIn(words_said, done.stderr)
 

@@ -1,16 +1,14 @@
-#!/usr/bin/python3 -B
-"""A watch of v2 misses no change when its first wait ends without one.
-
-    v2_watch_test.py --quoratectl PROGRAM --server PROGRAM
-"""
+"""A watch of v2 misses no change when its first wait ends without one."""
 
 import http.server
-import subprocess
 import threading
 
-from cluster_case import ClusterCase, main
-from member import WAIT_SECONDS, Member
-from v2_client import ask, connect
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.clients.v2_client import ask, connect
+from support.ctl import ctl_output
+from support.member import Member
+from support.waiting import WAIT_SECONDS
 
 
 class Proxy(http.server.BaseHTTPRequestHandler):
@@ -55,10 +53,8 @@ class WatchTest(ClusterCase):
             threading.Thread(target=proxy.serve_forever).start()
             url = f"http://127.0.0.1:{proxy.server_port}"
             try:
-                return subprocess.run(
-                    [self.quoratectl, "--v2", "--no-sync", f"--endpoints={url},{url}", "watch",
-                     "/key"], stdout=subprocess.PIPE, text=True, check=True,
-                    timeout=WAIT_SECONDS).stdout
+                return ctl_output("--v2", "--no-sync", f"--endpoints={url},{url}", "watch", "/key",
+                                  timeout=WAIT_SECONDS)
             finally:
                 proxy.shutdown()
 

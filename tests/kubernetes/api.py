@@ -8,8 +8,8 @@ import ssl
 import threading
 
 import yaml
-from member import Wrong, wait_for
 from node import WAIT_SECONDS
+from support.waiting import Wrong, wait_for
 
 CONFIG_MAPS = "/api/v1/namespaces/load/configmaps"
 UNAVAILABLE = (OSError, http.client.HTTPException)

@@ -1,9 +1,8 @@
-#!/usr/bin/python3 -B
 """Follows docs/helm.md against Kubernetes' API server and controllers, under the pod security
 standard "restricted". The pods are real members (kubelet.py), and must lose no write.
 
-    helm_test.py --source DIR --server PROGRAM --ctl PROGRAM [--kubernetes DIR] [--logs DIR]
-                 [--old-server PROGRAM] [STEP...]
+    scripts/test tests/kubernetes/helm_test.py [--kubernetes DIR] [--logs DIR]
+        [--old-server PROGRAM] [STEP...]
 
 --old-server is the server of the first chart's release. Without it, that chart runs this server.
 
@@ -25,20 +24,18 @@ from pathlib import Path
 
 import yaml
 
+from kubelet import HOST, KUBECTL, WAIT_SECONDS, ControlPlane, Kubelet
+from kubernetes_test import Manual, expect, installed_programs
+from pod_client import LOAD, Client
+from support import cluster_network, object_store, own_names
+from support.certificates import issue, make_ca
+from support.encoding import b64
+from support.etcd import require
+from support.member import Member
+from support.program import skip
+from support.waiting import Wrong, wait_for
+
 TESTS = Path(__file__).resolve().parent.parent
-sys.path += [str(TESTS), str(TESTS / "process"), str(TESTS / "readme")]
-
-import cluster_network  # noqa: E402
-import object_store  # noqa: E402
-import own_names  # noqa: E402
-from kubelet import HOST, KUBECTL, WAIT_SECONDS, ControlPlane, Kubelet  # noqa: E402
-from kubernetes_test import Manual, expect, installed_programs  # noqa: E402
-from member import Member, Wrong, text, wait_for  # noqa: E402
-from pod_client import LOAD, Client  # noqa: E402
-from support.certificates import issue, make_ca  # noqa: E402
-from support.etcd import require  # noqa: E402
-from support.program import skip  # noqa: E402
-
 BEFORE_THE_CHART = "e9a2fd61"  # a commit with the statefulset.yaml that people have installed
 FIRST_CHART = "75b2e983"  # a commit with the chart that people have installed
 DNS_CACHE_SECONDS = 6  # long enough for an update that does not wait to outrun it
@@ -383,7 +380,7 @@ class Operator:
             "ctl member list"), WAIT_SECONDS, pause=2)
         self.run("kubectl rollout status statefulset quorate")
         keys = self.run("ctl get load/ --prefix --keys-only").split()
-        expect(set(map(text, keys)).issuperset(client.acknowledged), "writes are lost")
+        expect(set(map(b64, keys)).issuperset(client.acknowledged), "writes are lost")
         expect("denied" in self.run(
             "! kubectl exec quorate-0 -- quoratectl get key"), "a certificate alone is enough")
         stranger = self.client("quorate-headless", "small", tls=tls, password="secret")

@@ -21,10 +21,11 @@ import threading
 import time
 import traceback
 
-from cluster_network import ip
-from container_hosts import Hosts
-from member import Wrong, wait_for
 from support.certificates import issue, make_ca
+from support.cluster_network import ip
+from support.container_hosts import Hosts
+from support.namespaces import hold_namespaces
+from support.waiting import Wrong, wait_for
 
 WAIT_SECONDS = 300  # an API server starts slowly on a busy machine
 GRACE_SECONDS = 30
@@ -164,11 +165,7 @@ class Pod:
         if self._container.get("securityContext", {}).get("readOnlyRootFilesystem"):
             lines.append(["mount", "-o", "remount,bind,ro", root])
         script = "\n".join(shlex.join(map(str, line)) for line in lines)
-        self._holder = subprocess.Popen(
-            ["unshare", "--net", "--mount", "--uts", "sh", "-ec", f"{script}\necho; exec cat"],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        if not self._holder.stdout.readline():
-            raise Wrong(f"cannot make the namespaces of {self.name}")
+        self._holder = hold_namespaces("--net", "--mount", "--uts", script=script)
         pid, cable = self._holder.pid, "cable" + self.address.rpartition(".")[2]
         ip("link", "add", "name", cable, "type", "veth", "peer", "name", "eth0", "netns", str(pid))
         ip("link", "set", cable, "master", "others", "up")

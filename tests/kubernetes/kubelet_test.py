@@ -1,7 +1,7 @@
-#!/usr/bin/python3 -B
 """Runs the image, the chart and the plain StatefulSet on a real kubelet, in a virtual machine.
 
-    kubelet_test.py [--image FILE] [--updates COUNT] [--logs DIR] [SCENARIO...]
+    scripts/test tests/kubernetes/kubelet_test.py [--image FILE] [--updates COUNT] [--logs DIR]
+        [SCENARIO...]
 
 The default image is the one that `scripts/package tar` wrote. `scripts/test --suite on-demand
 kubelet` installs the other programs. The test runs in namespaces that reach no network.
@@ -24,25 +24,25 @@ import traceback
 import types
 from pathlib import Path
 
-TESTS = Path(__file__).resolve().parent.parent
-SOURCE = TESTS.parent
-sys.path += [str(TESTS), str(TESTS / "process"), str(TESTS / "readme")]
+import pressure
+import vm_node
+import yaml
+from kubernetes_test import Manual, expect, installed_programs
+from support.encoding import b64
+from support.member import MEGABYTE, Member
+from support.namespaces import enter_namespaces
+from support.program import skip
+from support.vm.image import require_tools
+from support.vm.network import enter_network
+from support.waiting import wait_for
+from vm_node import WAIT_SECONDS
 
-import pressure  # noqa: E402
-import vm_node  # noqa: E402
-import yaml  # noqa: E402
-from kubernetes_test import Manual, expect, installed_programs  # noqa: E402
-from member import MEGABYTE, Member, text, wait_for  # noqa: E402
-from support.program import enter_namespaces, skip  # noqa: E402
-from support.vm.image import require_tools  # noqa: E402
-from support.vm.network import enter_network  # noqa: E402
-from vm_node import WAIT_SECONDS  # noqa: E402
-
+SOURCE = Path(__file__).resolve().parents[2]
 SCENARIOS = ("statefulset", "entry_point", "rolling_update", "lost_volume", "restore", "memory")
 CHART = SOURCE / "scripts/packaging/chart"
 MEMBERS = [f"quorate-{number}" for number in range(3)]
 PORT = 2379
-LOAD = {"key": text("load/"), "range_end": text("load0")}
+LOAD = {"key": b64("load/"), "range_end": b64("load0")}
 
 Pod = collections.namedtuple("Pod", "uid address is_ready restarts")
 
@@ -77,12 +77,12 @@ class Writer:
             number = next(self._numbers)
             name, pod = ready[number % len(ready)]
             begin = time.monotonic()
-            response = attempt(pod, "kv/put", {"key": text(f"load/{number}")})
+            response = attempt(pod, "kv/put", {"key": b64(f"load/{number}")})
             if (seconds := time.monotonic() - begin) > 1:
                 result = "ok" if isinstance(response, dict) else response
                 print(f"  a write to {name} took {seconds:.1f} s: {result}", flush=True)
             if isinstance(response, dict):
-                self.acknowledged.append(text(f"load/{number}"))
+                self.acknowledged.append(b64(f"load/{number}"))
                 times.append(time.monotonic())
             elif (now := self._pods().get(name)) and now.uid == pod.uid:
                 failures.append(f"{time.strftime('%T')} {name}: {response}")
@@ -195,10 +195,10 @@ class Operator:
         ids = self.check()
         self.run(f"quoratectl --endpoints={self.pods()[MEMBERS[0]].address}:{PORT} "
                  "--dial-timeout=60s snapshot save backup.db")
-        self.ask(MEMBERS[0], "kv/put", {"key": text("after the snapshot")})
+        self.ask(MEMBERS[0], "kv/put", {"key": b64("after the snapshot")})
         yield
         expect(not set(ids.values()) & set(self.check().values()), "the old members are back")
-        expect("kvs" not in self.ask(MEMBERS[0], "kv/range", {"key": text("after the snapshot")}),
+        expect("kvs" not in self.ask(MEMBERS[0], "kv/range", {"key": b64("after the snapshot")}),
                "the data is not that of the snapshot")
         with self._writer.writing():
             self.check()
@@ -288,7 +288,7 @@ class Operator:
             wait_for(f"{away} runs", lambda: self.pods()[away].address, WAIT_SECONDS, pause=1)
             pressure.write((pods[follower].address, PORT), "large/", limit // 4)
         self.check()
-        found = self.ask(away, "kv/range", {"key": text("large/"), "range_end": text("large0"),
+        found = self.ask(away, "kv/range", {"key": b64("large/"), "range_end": b64("large0"),
                                             "count_only": True, "serializable": True})
         expect(int(found["count"]) == limit, f"{away} has not caught up: {found}")
         kills = self._cluster.machine.run("grep oom_kill /proc/vmstat").decode().strip()

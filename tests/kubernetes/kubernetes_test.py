@@ -1,7 +1,7 @@
-#!/usr/bin/python3 -B
 """Follows docs/kubernetes.md on a control plane of three nodes that kubeadm has set up with etcd.
 
-    kubernetes_test.py --source DIR [--etcd PROGRAM] [--kubernetes DIR] [--logs DIR]
+    scripts/test tests/kubernetes/kubernetes_test.py [--etcd PROGRAM] [--kubernetes DIR]
+        [--logs DIR]
 
 The first node runs Kubernetes' API server, controller manager and scheduler. After each step, no
 acknowledged object may be lost, a watch must have had every one, and the controllers must work.
@@ -22,16 +22,13 @@ import sys
 import time
 from pathlib import Path
 
-TESTS = Path(__file__).resolve().parent.parent
-sys.path += [str(TESTS), str(TESTS / "process"), str(TESTS / "readme")]
-
-import own_names  # noqa: E402
-import yaml  # noqa: E402
-from api import Api, Load  # noqa: E402
-from member import Wrong, wait_for  # noqa: E402
-from node import WAIT_SECONDS, Image, Node, make_bridge  # noqa: E402
-from page import Page  # noqa: E402
-from support.program import skip  # noqa: E402
+from support import own_names
+import yaml
+from api import Api, Load
+from node import WAIT_SECONDS, Image, Node, make_bridge
+from support.page import Page
+from support.program import skip
+from support.waiting import Wrong, wait_for
 
 SKIPPED = 77
 PACKAGES = ("kubernetes-server=1.34", "kubernetes-client=1.34")

@@ -1,7 +1,7 @@
 # Kubernetes' API server and controllers on three members, set up by kubeadm.
 test(
   'kubernetes',
-  find_program('/usr/bin/python3'),
+  python,
   args : ['-B', files('kubernetes_test.py'), '--source', meson.project_source_root()],
   suite : 'on-demand',
   timeout : 1800,
@@ -10,7 +10,7 @@ test(
 # The recipes of the Helm chart, with real members as its pods.
 test(
   'helm',
-  find_program('/usr/bin/python3'),
+  python,
   args : [
     '-B', files('helm_test.py'), '--source', meson.project_source_root(),
     '--server', quorate, '--ctl', quoratectl,
@@ -22,7 +22,7 @@ test(
 # The image, the chart and the plain StatefulSet on a real kubelet, in a virtual machine.
 test(
   'kubelet',
-  find_program('/usr/bin/python3'),
+  python,
   args : ['-B', files('kubelet_test.py')],
   suite : 'on-demand',
   is_parallel : false,

@@ -13,7 +13,8 @@ import threading
 from pathlib import Path
 
 import yaml
-from member import Wrong, wait_for
+from support.namespaces import hold_namespaces, unshare
+from support.waiting import Wrong, wait_for
 
 WAIT_SECONDS = 300  # an API server starts slowly on a busy machine
 GRACE_SECONDS = 30  # the kubelet's time between SIGTERM and SIGKILL
@@ -54,7 +55,7 @@ class Image:
         lines.append(["exec", "env", "-i", *map("=".join, variables.items()),
                       shutil.which("chroot"), f"--userspec={user}", str(self.root),
                       *container["command"]])
-        return ["unshare", "--mount", "sh", "-ec", "\n".join(map(shlex.join, lines))]
+        return unshare("--mount", script="\n".join(map(shlex.join, lines)))
 
 
 class Pod:
@@ -103,14 +104,9 @@ class Node:
         self.write("/etc/hosts", f"127.0.0.1 localhost\n{self.address} {self.name}\n")
         self.write("/etc/resolv.conf", "nameserver 127.0.0.1\n")
         self.write("/etc/passwd", "root:x:0:0::/var/root:/bin/sh\n")
-        # This process keeps the namespaces until the test ends.
-        self._holder = subprocess.Popen(
-            ["unshare", "--net", "--mount", "--uts", "sh", "-ec", f"hostname {self.name}\n"
-             "for name in etc var run; do mount -n --bind $name /$name; done\n"
-             "echo ready; exec cat"],
-            cwd=self._folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        if self._holder.stdout.readline() != b"ready\n":
-            raise Wrong("cannot make the namespaces of a node")
+        self._holder = hold_namespaces(
+            "--net", "--mount", "--uts", cwd=self._folder, script=f"hostname {self.name}\n"
+            "for name in etc var run; do mount -n --bind $name /$name; done")
         self.enter = ["nsenter", f"--target={self._holder.pid}", "--net", "--mount", "--uts"]
         ip([f"link add {self.name} type veth peer name eth0 netns {self._holder.pid}",
             f"link set {self.name} master nodes up"])

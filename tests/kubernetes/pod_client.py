@@ -8,9 +8,10 @@ import threading
 
 from kubelet import WAIT_SECONDS
 from kubernetes_test import expect
-from member import text, wait_for
+from support.encoding import b64
+from support.waiting import wait_for
 
-LOAD = {"key": text("load/"), "range_end": text("load0")}
+LOAD = {"key": b64("load/"), "range_end": b64("load0")}
 
 
 class Client:
@@ -51,7 +52,7 @@ class Client:
         while not is_over.wait(0.2):
             ready = sorted(name for name, pod in self._kubelet.pods().items() if pod.is_ready)
             number = next(self._numbers)
-            key = text(f"load/{number}")
+            key = b64(f"load/{number}")
             if ready and self.attempt(ready[number % len(ready)], "kv/put", {"key": key}):
                 self.acknowledged.append(key)
 
@@ -76,7 +77,7 @@ class Client:
     def keeping_the_quorum(self):
         """After the end of each pod, the others take a write before its successor starts."""
         def write():
-            key = text(f"load/{next(self._numbers)}")
+            key = b64(f"load/{next(self._numbers)}")
             wait_for("the other pods have a quorum", lambda: any(
                 self.attempt(name, "kv/put", {"key": key})
                 for name, pod in self._kubelet.pods().items() if pod.is_ready), pause=0.2)

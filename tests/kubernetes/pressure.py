@@ -1,6 +1,5 @@
 """Clients that ask a member for more memory than it has. `address` is a host and a port."""
 
-import base64
 import concurrent.futures
 import contextlib
 import http.client
@@ -8,6 +7,7 @@ import json
 import random
 import socket
 
+from support.encoding import b64
 from support.waiting import wait_for
 
 MEGABYTE = 1 << 20
@@ -39,8 +39,7 @@ def _post(path, body):
 
 
 def _folder(name):
-    return {"key": base64.b64encode(f"{name}/".encode()).decode(),
-            "range_end": base64.b64encode(f"{name}0".encode()).decode()}
+    return {"key": b64(f"{name}/"), "range_end": b64(f"{name}0")}
 
 
 @contextlib.contextmanager

@@ -11,8 +11,3 @@
     in_vm.py          the same program with real cgroups, in a virtual machine
     simulation/       the memory policy alone, on a fake clock, in C++
 """
-
-import sys
-from pathlib import Path
-
-sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("process", "conformance")]

@@ -8,9 +8,10 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from grpc_calls import Client, grpc
 from overload import wire
 from overload.plan import Api
+from support.clients.grpc_calls import Client, grpc
+from support.encoding import b64
 from support.server import Server
 from support.waiting import Wrong, expect
 
@@ -147,8 +148,8 @@ class Canary:
 
     def _use_http(self, value: str) -> None:
         fetch, key = self.caller.fetch, self._key
-        read = fetch(Api.JSON, "POST", "/v3/kv/range", json.dumps({"key": wire.encoded(key)}))
-        expect("the value as JSON", json.loads(read)["kvs"][0]["value"], wire.encoded(value))
+        read = fetch(Api.JSON, "POST", "/v3/kv/range", json.dumps({"key": b64(key)}))
+        expect("the value as JSON", json.loads(read)["kvs"][0]["value"], b64(value))
         if Api.PLAIN in self._apis:
             expect("the value in /kv/", fetch(Api.PLAIN, "GET", f"/kv/{key}"), value.encode())
         if Api.V2 in self._apis:

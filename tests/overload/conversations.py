@@ -8,9 +8,9 @@ import struct
 
 import hpack
 
-from hostile import frames
 from overload.plan import Action, Api, Group
 from overload.wire import Request
+from support.clients import frames
 
 _WINDOW = 65_535  # RFC 9113 §6.9.2
 _FRAME_BYTES = 16_384

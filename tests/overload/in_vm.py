@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """The overload test with real limits: each member runs in a cgroup of a virtual machine.
 
 The kernel counts the socket buffers too, and kills a member that exceeds its limit.
@@ -10,15 +9,13 @@ import tempfile
 import time
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1]))
-
-from overload.members import DESCRIPTORS_MIN, allow_descriptors  # noqa: E402
-from overload.run import parse_arguments, run_seeds  # noqa: E402
-from support.server import Server  # noqa: E402
-from support.vm.image import Image, require_tools  # noqa: E402
-from support.vm.machine import SLOW_SECONDS, Machine  # noqa: E402
-from support.vm.network import GUEST, enter_network  # noqa: E402
-from support.waiting import Wrong  # noqa: E402
+from overload.members import DESCRIPTORS_MIN, allow_descriptors
+from overload.run import parse_arguments, run_seeds
+from support.server import Server
+from support.vm.image import Image, require_tools
+from support.vm.machine import SLOW_SECONDS, Machine
+from support.vm.network import GUEST, enter_network
+from support.waiting import Wrong
 
 SAMPLE_SECONDS = 3  # a command in the machine is slow
 

@@ -6,7 +6,8 @@ import signal
 import subprocess
 from pathlib import Path
 
-from support.program import enter_namespaces, skip
+from support.namespaces import enter_namespaces, unshare
+from support.program import skip
 from support.server import Server
 
 DESCRIPTORS_MIN = 12_000
@@ -49,4 +50,4 @@ class LimitedMember(Server):
         script = "".join(f"mount -t tmpfs none {point}; echo {self._limit or 'max'} | "
                          f"tee {point}/memory.max >{point}/memory.limit_in_bytes; "
                          for point in map(shlex.quote, _cgroup_mounts()))
-        return ["unshare", "--mount", "sh", "-ec", script + 'exec "$@"', "sh", *super().command()]
+        return [*unshare("--mount", script=script + 'exec "$@"'), *super().command()]

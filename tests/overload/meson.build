@@ -2,14 +2,14 @@
 overload_args = ['--server', quorate, with_ctl, '--seed=3873', '--clients=2000']
 test(
   'overload',
-  process_python,
+  python,
   args : ['-B', files('run.py'), overload_args],
   suite : 'release',
   timeout : 600,
 )
 test(
   'overload_in_vm',
-  process_python,
+  python,
   args : ['-B', files('in_vm.py'), overload_args],
   suite : 'on-demand',
   timeout : 1800,

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """A canary uses a leader and a follower while a random crowd overloads them.
 
 No request of the canary may fail, it must miss no event, and its lease must live. Healthy bursts
@@ -16,14 +15,12 @@ import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1]))
-
-from overload.members import LimitedMember, isolate  # noqa: E402
-from overload.plan import CLIENTS_MAX, MIB, Plan, draw, with_ordinary_clients  # noqa: E402
-from overload.scene import Report, p99_ms  # noqa: E402
-from overload.trial import Trial  # noqa: E402
-from grpc_calls import learn_messages  # noqa: E402  (importing `overload` makes this visible)
-from support.server import Server  # noqa: E402
+from overload.members import LimitedMember, isolate
+from overload.plan import CLIENTS_MAX, MIB, Plan, draw, with_ordinary_clients
+from overload.scene import Report, p99_ms
+from overload.trial import Trial
+from support.clients.grpc_calls import learn_messages
+from support.server import Server
 
 MakeMembers = Callable[[Plan, Path], Sequence[Server]]
 
@@ -89,8 +86,8 @@ def run_seeds(options: argparse.Namespace, make_members: MakeMembers) -> int:
         if report.failures:
             failed.append(seed)
             print("  to repeat:", shlex.join([
-                sys.argv[0], "--server", options.server, "--ctl", options.ctl,
-                "--seed", str(seed), "--clients", str(options.clients)]))
+                "scripts/test", os.path.abspath(sys.argv[0]), "--server", options.server,
+                "--ctl", options.ctl, "--seed", str(seed), "--clients", str(options.clients)]))
     result = f"FAILED {len(failed)}" if failed else f"passed {options.seeds}"
     print(f"{result} of {options.seeds} seeds; the canary's p99 is {p99_ms(seconds):.0f} ms "
           f"in {len(seconds)} requests")

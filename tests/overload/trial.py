@@ -11,6 +11,7 @@ from overload.canary import DEADLINE_SECONDS, Caller
 from overload.plan import MIB, Api, Plan
 from overload.scene import SLOW_ELECTIONS, Report, Scene
 from support.cluster import form, lead, start_all
+from support.ctl import endpoints, run_ctl
 from support.ports import free_port
 from support.server import Server
 from support.waiting import Wrong, expect
@@ -92,10 +93,11 @@ class Trial:
 
     def _run_ctl(self, *arguments: str) -> "subprocess.CompletedProcess[str]":
         user = [f"--user={wire.USER}:{wire.PASSWORD}"] if self._token else []
-        return subprocess.run(
-            [self._ctl, f"--endpoints={','.join(member.url for member in self._served)}", *user,
-             f"--dial-timeout={DEADLINE_SECONDS}s", f"--command-timeout={DEADLINE_SECONDS}s",
-             *arguments], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        done: subprocess.CompletedProcess[str] = run_ctl(
+            endpoints(*self._served), *user, f"--dial-timeout={DEADLINE_SECONDS}s",
+            f"--command-timeout={DEADLINE_SECONDS}s", *arguments, program=self._ctl,
+            stderr=subprocess.STDOUT)
+        return done
 
     def _check_health(self) -> None:
         """New connections for an operator and a probe."""

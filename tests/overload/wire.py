@@ -1,11 +1,12 @@
 """The crowd's requests. Each is built once, and all clients of a group send the same bytes."""
 
-import base64
 import json
 from dataclasses import dataclass, replace
 
-from hostile import frames, websocket
 from overload.plan import UPLOAD_BYTES, Action, Api, Behaviour, Group
+from process.hostile import websocket
+from support.clients import frames
+from support.encoding import b64, basic, key_value
 
 USER, PASSWORD = "root", "secret"
 EVENTS = "events/"  # the canary writes here, in v3 and in v2
@@ -31,15 +32,11 @@ def end_of(prefix: str) -> str:
     return prefix.removesuffix("/") + "0"
 
 
-def encoded(text: str) -> str:
-    return base64.b64encode(text.encode()).decode()
-
-
 def authorization(api: Api, token: str) -> dict[str, str]:
     if not token:
         return {}
     if api is Api.V2:
-        return {"Authorization": "Basic " + encoded(f"{USER}:{PASSWORD}")}
+        return {"Authorization": basic(USER, PASSWORD)}
     if api is Api.WEBSOCKET:
         return {"Sec-WebSocket-Protocol": f"Bearer, {token}"}
     return {"Authorization": f"Bearer {token}"}
@@ -63,9 +60,9 @@ def _grpc(action: Action, key: str, value: str, token: str) -> Request:
 
 
 def _json(action: Action, key: str, value: str) -> bytes:
-    keys = {"key": encoded(key), "range_end": encoded(end_of(key))}
+    keys = {"key": b64(key), "range_end": b64(end_of(key))}
     return json.dumps({Action.WATCH: {"create_request": keys}, Action.LIST: keys,
-                       Action.PUT: {"key": encoded(key), "value": encoded(value)},
+                       Action.PUT: key_value(key, value),
                        Action.RENEW: {"ID": LEASE}}[action]).encode()
 
 

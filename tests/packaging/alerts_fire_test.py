@@ -1,10 +1,6 @@
-#!/usr/bin/python3 -B
 """A real Prometheus scrapes three members. Each alert fires at its fault and clears after it, and
 each query of the dashboard has data. A minute in the rules' delays and ranges lasts two seconds
-here; their thresholds stay as they are.
-
-    alerts_fire_test.py --server PROGRAM --ctl PROGRAM
-"""
+here; their thresholds stay as they are."""
 
 import contextlib
 import json
@@ -16,15 +12,16 @@ import urllib.parse
 import urllib.request
 from pathlib import Path
 
-import bucket_case
-from member import Wrong, text, wait_for
 from monitoring_files import ALERTS, ALERTS_TEXT, QUERIES
-from slow_disk import delayed_syncs, is_strace_allowed
+from support.cases import bucket_case
 from support.certificates import issue
 from support.cluster import form, lead, leader_of, start_all
+from support.encoding import b64
+from support.namespaces import enter_namespaces
 from support.ports import free_port
-from support.program import enter_namespaces, skip
-from support.waiting import wait_for_listener
+from support.program import skip
+from support.slow_disk import delayed_syncs, is_strace_allowed
+from support.waiting import Wrong, wait_for, wait_for_listener
 
 ALERT_SECONDS = 240
 
@@ -80,7 +77,7 @@ class Prometheus:
 
 def tries_a_put(member):
     with contextlib.suppress(OSError), contextlib.closing(member.new_connection(3)) as connection:
-        connection.request("POST", "/v3/kv/put", json.dumps({"key": text("load")}))
+        connection.request("POST", "/v3/kv/put", json.dumps({"key": b64("load")}))
         connection.getresponse()
 
 
@@ -193,7 +190,7 @@ class Alerts(bucket_case.BucketCase):
         self.fires("QuotaNearlyReached")
         self.assertRaisesRegex(Wrong, "space exceeded", member.put_megabytes, 4)
         self.fires("QuotaNearlyReached", "QuotaReached")
-        revision = member.ask("kv/deleterange", {"key": text("filler")})["header"]["revision"]
+        revision = member.ask("kv/deleterange", {"key": b64("filler")})["header"]["revision"]
         member.ask("kv/compaction", {"revision": revision, "physical": True})
         set_alarm(member, "DEACTIVATE", "NOSPACE")
         self.all_clear()

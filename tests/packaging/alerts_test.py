@@ -1,17 +1,13 @@
-#!/usr/bin/python3 -B
-"""The alerts and the dashboard fit the server and the docs. alerts_fire_test.py runs them.
-
-    alerts_test.py --server PROGRAM
-"""
+"""The alerts and the dashboard fit the server and the docs. alerts_fire_test.py runs them."""
 
 import re
 import urllib.request
 
-import member_case
 from monitoring_files import ALERTS, QUERIES, ROOT
-from readme.page import Page
+from support.cases import member_case
 from support.certificates import issue
 from support.cluster import form, start_all
+from support.page import Page
 from support.ports import free_port
 
 MANUAL = (ROOT / "docs/monitoring.md").read_text()

@@ -1,7 +1,4 @@
-#!/usr/bin/python3 -B
 """What helm makes of the chart, and which values it refuses. tests/kubernetes/helm_test.py runs it.
-
-    chart_test.py --server PROGRAM [unittest's arguments]
 
 QUORATE_HELM names the program helm.
 """
@@ -11,18 +8,15 @@ import os
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
 import yaml
 
+from support.program import skip, take_program
+
 SOURCE = Path(__file__).resolve().parents[2]
-sys.path.append(str(SOURCE / "tests"))
-
-from support.program import skip, take_program  # noqa: E402
-
 PACKAGING = SOURCE / "scripts/packaging"
 CHART = PACKAGING / "chart"
 HELM = os.environ.get("QUORATE_HELM", "")

@@ -1,7 +1,4 @@
-#!/usr/bin/python3 -B
 """Which upgrades the chart refuses, and which hooks it adds, given the live objects.
-
-    chart_upgrade_test.py [unittest's arguments]
 
 QUORATE_HELM names the program helm.
 """

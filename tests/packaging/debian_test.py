@@ -1,8 +1,7 @@
-#!/usr/bin/python3 -B
 """Installs the package in a fresh Debian with systemd as docs/installation.md says, and uses,
 upgrades and removes it. Moves Debian's etcd to Quorate and back.
 
-    debian_test.py --source DIR [--earlier PACKAGE]
+    scripts/test tests/packaging/debian_test.py [--earlier PACKAGE]
 
 Needs root, debootstrap, systemd-container, the network, and a package made by scripts/package.
 Upgrades from the earlier package, or else to a copy of the package with a higher version.
@@ -18,11 +17,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path.append(os.path.join(TESTS, "readme"))
-
-from debian_system import NEEDS, DebianSystem, make_debian  # noqa: E402
-from page import Page  # noqa: E402
+from debian_system import NEEDS, DebianSystem, make_debian
+from support.page import Page
 
 SKIPPED = 77
 

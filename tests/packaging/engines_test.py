@@ -1,7 +1,6 @@
-#!/usr/bin/python3 -B
 """Runs the image under podman and Docker, in a virtual machine.
 
-    engines_test.py [--image FILE] [--logs DIR] [CLASS[.TEST]...]
+    scripts/test tests/packaging/engines_test.py [--image FILE] [--logs DIR] [CLASS[.TEST]...]
 
 The default image is the one that `scripts/package tar` wrote. `scripts/test --suite on-demand
 engines` installs the other programs. The test runs in namespaces that reach no network.
@@ -15,16 +14,14 @@ import tempfile
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parent.parent))
-
-from engine_host import (COMPOSE_FILE, COMPOSE_V2, ENGINES, SOURCE, EngineHost,  # noqa: E402
-                         await_true)
-from support.container_image import archive_of  # noqa: E402
-from support.etcd import require  # noqa: E402
-from support.program import enter_namespaces, skip  # noqa: E402
-from support.vm.image import GO_SETTINGS, libraries_of, require_tools  # noqa: E402
-from support.vm.network import GUEST, enter_network  # noqa: E402
-from support.waiting import Wrong  # noqa: E402
+from engine_host import COMPOSE_FILE, COMPOSE_V2, ENGINES, SOURCE, EngineHost, await_true
+from support.container_image import archive_of
+from support.etcd import require
+from support.namespaces import enter_namespaces
+from support.program import skip
+from support.vm.image import GO_SETTINGS, libraries_of, require_tools
+from support.vm.network import GUEST, enter_network
+from support.waiting import Wrong
 
 IMAGE = "localhost/quorate"
 COMPOSE_PORTS = (2379, 22379, 32379)

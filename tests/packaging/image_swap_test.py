@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""A service that was written for etcd's or Bitnami's image gets ours. A real etcd plays those.
-
-    image_swap_test.py --server PROGRAM --ctl PROGRAM [unittest's arguments]
-"""
+"""A service that was written for etcd's or Bitnami's image gets ours. A real etcd plays those."""
 
 import os
 import re
@@ -10,12 +6,14 @@ import subprocess
 from dataclasses import replace
 from pathlib import Path
 
-from member_case import MemberCase, main
 from played_container import PACKAGING, Container, Image, Service, our_image
+from support.cases.member_case import MemberCase, main
+from support.ctl import CTL
 from support.etcd import require
-from support.program import skip, take_program
+from support.namespaces import can_unshare
+from support.program import skip
 
-CTL = (take_program("--ctl"), "--dial-timeout=30s", "--command-timeout=30s")
+PATIENT_CTL = (CTL, "--dial-timeout=30s", "--command-timeout=30s")
 OLDER = Image(require("etcd"))
 DISTROLESS = replace(OLDER, working_dir="/var/lib/etcd")
 BITNAMI = replace(OLDER, user="1001:0", working_dir="/opt/bitnami/etcd",
@@ -44,7 +42,7 @@ class SwapCase(MemberCase):
         return container.log().splitlines()[-1]
 
     def ctl(self, container, *words):
-        done = container.run(*CTL, *words)
+        done = container.run(*PATIENT_CTL, *words)
         self.assertEqual(done.returncode, 0, done.stdout)
         return done.stdout.split()
 
@@ -206,12 +204,12 @@ class Scripts(SwapCase):
         former.stop()
         container = self.up(service)
         self.assertEqual(self.ctl(container, ROOT, "get", "old"), ["old", "value"])
-        self.assertIn("user name is empty", container.run(*CTL, "get", "old").stdout)
+        self.assertIn("user name is empty", container.run(*PATIENT_CTL, "get", "old").stdout)
 
     def test_the_health_check_of_the_manual_needs_no_password(self):
         manual = (PACKAGING.parents[1] / "docs/containers.md").read_text()
         container = self.up(Service(variables=PASSWORD))
-        self.assertIn("user name is empty", container.run(*CTL, "get", "key").stdout)
+        self.assertIn("user name is empty", container.run(*PATIENT_CTL, "get", "key").stdout)
         self.ctl(container, *re.search(r"test: \[CMD, etcdctl, (.*)\]", manual)[1].split(", "))
 
     def test_a_command_that_needs_a_shell_is_refused(self):
@@ -227,8 +225,7 @@ class Scripts(SwapCase):
 
 
 if __name__ == "__main__":
-    PROBE = ["unshare", "--mount", "--net", "chroot", "--userspec=1001:0", "/", "true"]
-    if subprocess.run(PROBE, capture_output=True, check=False).returncode != 0:
+    if not can_unshare("--mount", "--net", probe=("chroot", "--userspec=1001:0", "/", "true")):
         skip("needs root, to play containers with several users")
     os.umask(0o022)
     main(side_by_side=True)

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""The files that `meson install` installs are complete and consistent.
-
-    install_test.py --build DIR --prefix DIR
-"""
+"""The files that `meson install` installs are complete and consistent."""
 
 import argparse
 import re

@@ -1,7 +1,7 @@
 # `meson install` into an empty directory.
 test(
   'install',
-  find_program('/usr/bin/python3'),
+  python,
   args : [
     '-B', files('install_test.py'), '--build', meson.project_build_root(), '--prefix', prefix,
   ],
@@ -12,21 +12,20 @@ test(
 
 test(
   'image_swap',
-  process_python,
+  python,
   args : ['-B', files('image_swap_test.py'), '--server', quorate] + with_ctl,
-  env : process_env,
   timeout : 300,
 )
 
 test(
   'chart',
-  find_program('/usr/bin/python3'),
+  python,
   args : ['-B', files('chart_test.py'), '--server', quorate],
   timeout : 120,
 )
 test(
   'chart-upgrade',
-  find_program('/usr/bin/python3'),
+  python,
   args : ['-B', files('chart_upgrade_test.py')],
   timeout : 120,
 )
@@ -34,7 +33,7 @@ test(
 # Installs the package in a separate Debian system.
 test(
   'debian',
-  find_program('/usr/bin/python3'),
+  python,
   args : ['-B', files('debian_test.py'), '--source', meson.project_source_root()],
   suite : 'on-demand',
   timeout : 1800,
@@ -43,7 +42,7 @@ test(
 # The image and the compose file under podman and Docker, in a virtual machine.
 test(
   'engines',
-  find_program('/usr/bin/python3'),
+  python,
   args : ['-B', files('engines_test.py')],
   suite : 'on-demand',
   is_parallel : false,
@@ -52,16 +51,14 @@ test(
 
 test(
   'alerts',
-  process_python,
+  python,
   args : ['-B', files('alerts_test.py'), '--server', quorate],
-  env : process_env,
   timeout : 120,
 )
 test(
   'alerts_fire',
-  process_python,
+  python,
   args : ['-B', files('alerts_fire_test.py'), '--server', quorate] + with_ctl,
-  env : process_env,
   suite : 'on-demand',
   timeout : 1800,
 )

@@ -13,6 +13,7 @@ import tempfile
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from support.namespaces import unshare
 from support.server import Server
 from support.waiting import WAIT_SECONDS, wait_for
 
@@ -100,7 +101,7 @@ class Container(Server):
                       str(self.root), "/usr/bin/env", "-i", f"--chdir={self.image.working_dir}",
                       *self.image.variables, *self.service.variables, "/server",
                       *self.service.command])
-        return ["unshare", "--mount", "--net", "sh", "-ec", "\n".join(map(shlex.join, lines))]
+        return unshare("--mount", "--net", script="\n".join(map(shlex.join, lines)))
 
     def comes_up(self):
         """Starts the server. Returns False if it exits."""

@@ -1,8 +1,7 @@
-#!/usr/bin/python3 -B
 """Runs the static programs in a root directory that holds nothing else, and the unpacked image
 in namespaces. The test has a network and a name server of its own.
 
-    static_test.py --source DIR
+    scripts/portability static
 
 Needs root, skopeo, umoci, and what `scripts/package tar` makes.
 """
@@ -18,10 +17,10 @@ import tempfile
 import unittest
 from pathlib import Path
 
-sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("", "process")]
-import own_names  # noqa: E402
-from member import WAIT_SECONDS, wait_for  # noqa: E402
-from support.certificates import issue, make_ca  # noqa: E402
+from support import own_names
+from support.certificates import issue, make_ca
+from support.namespaces import unshare
+from support.waiting import WAIT_SECONDS, wait_for
 
 DOMAIN = "cluster.test"
 # The first name is only in /etc/hosts. Only the name server knows the others.
@@ -190,7 +189,7 @@ class Image(unittest.TestCase):
         process = json.loads((self.folder / "config.json").read_text())["process"]
         mounts = ("mount --bind -o ro rootfs rootfs; mount --bind volume rootfs/var/lib/quorate;"
                   " mount --rbind /proc rootfs/proc")
-        return ["unshare", "--mount", "--ipc", "--uts", "sh", "-ec", f'{mounts}; exec "$@"', "sh",
+        return [*unshare("--mount", "--ipc", "--uts", script=f'{mounts}; exec "$@"'),
                 "env", "-i", *process["env"], shutil.which("chroot"),
                 "--userspec={uid}:{gid}".format(**process["user"]), "rootfs",
                 *(words or process["args"])]

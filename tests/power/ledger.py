@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any
 
+from support.encoding import b64
 from support.server import Server
 from support.waiting import Wrong, wait_for
 
@@ -16,10 +17,6 @@ _CLIENTS = 3
 _KEYS_PER_CLIENT = 12
 _VALUE_BYTES = (8, 8, 100, 100, 100, 1000, 1000, 5000, 5000, 20_000)
 _LARGE_VALUE_BYTES = 100_000
-
-
-def _encode(data: bytes) -> str:
-    return base64.b64encode(data).decode()
 
 
 def is_transient(refusal: Wrong) -> bool:
@@ -53,7 +50,7 @@ class State:
 
 def _read_all(member: Server) -> tuple[dict[str, State], int]:
     """Returns the ledger's keys by a linearizable read, and the revision."""
-    response = ask_patiently(member, "kv/range", {"key": _encode(b"k"), "range_end": _encode(b"l")})
+    response = ask_patiently(member, "kv/range", {"key": b64(b"k"), "range_end": b64(b"l")})
     found = {base64.b64decode(each["key"]).decode(): State(each["value"], int(each["mod_revision"]))
              for each in response.get("kvs", [])}
     return found, int(response["header"]["revision"])
@@ -82,7 +79,7 @@ class Ledger:
                     random.Random(self._rng.random()))
 
     def compact(self, member: Server) -> None:
-        response = ask_patiently(member, "kv/put", {"key": _encode(b"compacted")})
+        response = ask_patiently(member, "kv/put", {"key": b64(b"compacted")})
         ask_patiently(member, "kv/compaction", {"revision": response["header"]["revision"]})
 
     def check(self, member: Server) -> None:
@@ -102,11 +99,11 @@ class Ledger:
         for _ in turns:
             key = f"k/{client}/{rng.randrange(_KEYS_PER_CLIENT)}"
             size = _LARGE_VALUE_BYTES if rng.random() < 0.02 else rng.choice(_VALUE_BYTES)
-            value = None if rng.random() < 0.1 else _encode(rng.randbytes(size))
+            value = None if rng.random() < 0.1 else b64(rng.randbytes(size))
             self._allowed.setdefault(key, [State()]).append(State(value))
             path, request = ("kv/put", {"value": value}) if value else ("kv/deleterange", {})
             try:
-                response = connection.ask(path, {"key": _encode(key.encode()), **request})
+                response = connection.ask(path, {"key": b64(key.encode()), **request})
             except Wrong as refusal:
                 if is_transient(refusal):
                     continue

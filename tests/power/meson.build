@@ -2,7 +2,7 @@
 foreach name, script : {'power' : 'power_test.py', 'power_missing_sync' : 'missing_sync_test.py'}
   test(
     name,
-    find_program('/usr/bin/python3'),
+    python,
     args : ['-B', files(script), '--server', quorate, '--ctl', quoratectl],
     suite : 'on-demand',
     timeout : 3600,

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """Shows that power_test.py would find a missing fsync: it drops one kind of sync at a time, and
 expects a failure.
 
@@ -7,13 +6,11 @@ expects a failure.
 
 import re
 import sys
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1]))
-import frame  # noqa: E402
-from scenarios import SCENARIOS  # noqa: E402
-from series import BrokenPromise, Series  # noqa: E402
-from support.program import arguments  # noqa: E402
+import frame
+from scenarios import SCENARIOS
+from series import BrokenPromise, Series
+from support.program import arguments
 
 CUTS_MAX = 40
 

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """Cuts the power of a virtual machine. Every acknowledged write is there afterwards, the member
 starts again by itself, and a command that exited with 0 has left complete files.
 
@@ -17,14 +16,12 @@ import shutil
 import sys
 import time
 import traceback
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1]))
-import frame  # noqa: E402
-from cached_disk import MKFS  # noqa: E402
-from scenarios import SCENARIOS  # noqa: E402
-from series import Series  # noqa: E402
-from support.program import arguments  # noqa: E402
+import frame
+from cached_disk import MKFS
+from scenarios import SCENARIOS
+from series import Series
+from support.program import arguments
 
 
 def cpu_seconds() -> float:

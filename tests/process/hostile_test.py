@@ -1,7 +1,6 @@
-#!/usr/bin/python3
 """Attacks a running server in every way we could think of.
 
-    hostile_test.py SERVER [--only ATTACK] [--list]
+    scripts/test tests/process/hostile_test.py [--only ATTACK] [--list]
 
 The server may respond to an attack or cut it off. Afterwards the server must still run, serve a
 write and a read promptly, and have released the attack's descriptors and memory.
@@ -14,12 +13,8 @@ import sys
 import tempfile
 import traceback
 
-sys.dont_write_bytecode = True  # the source tree stays clean
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path += [TESTS, os.path.join(TESTS, "conformance")]
-
-from hostile import connections, http1, http2, messages, watches, websocket  # noqa: E402
-from hostile.target import IS_SANITIZED, MEGABYTE, Broken, Target, wait_for  # noqa: E402
+from hostile import connections, http1, http2, messages, watches, websocket
+from hostile.target import IS_SANITIZED, MEGABYTE, Broken, Target, wait_for
 
 # The budget for all responses in flight, and the time that a client has to read one.
 FLAGS = [
@@ -101,7 +96,7 @@ def main():
         failed.append("end")
     shutil.rmtree(directory, ignore_errors=True)
     if failed:
-        print("again with: " + " ".join([*sys.argv[:2], *(f"--only {name}" for name in failed)]))
+        print("again with: scripts/test", __file__, *(f"--only {name}" for name in failed))
         return 1
     print("the server stands")
     return 0

@@ -68,14 +68,7 @@ test(
   timeout : 120,
 )
 
-# The tests in Python import the modules of this folder, those of three others, and tests/support.
-process_python = find_program('/usr/bin/python3')
-process_env = environment()
-foreach folder : ['.', '../conformance', '../ctl', '../clients', '..']
-  process_env.append('PYTHONPATH', meson.current_source_dir() / folder)
-endforeach
 with_ctl = ['--ctl', get_option('tested_ctl') == '' ? quoratectl : get_option('tested_ctl')]
-as_ctl_test = ['--quoratectl', with_ctl[1]]  # for the tests on tests/ctl/cluster_case.py
 
 # The key is the file without "_test.py". Its last part names the test.
 process_tests = {
@@ -172,14 +165,14 @@ process_tests = {
   'healing/etcd_proxies' : {},
   'healing/tcp_gateway' : {},
   'migration/certificates' : {
-    'name' : 'migration_certificates', 'args' : as_ctl_test, 'timeout' : 300,
+    'name' : 'migration_certificates', 'args' : with_ctl, 'timeout' : 300,
   },
   'migration/entries' : {'args' : with_ctl, 'timeout' : 300},
   'migration/in_place' : {'args' : with_ctl, 'timeout' : 600},
   'migration/journey' : {'args' : with_ctl, 'timeout' : 900},
-  'migration/last_etcd' : {'args' : as_ctl_test, 'timeout' : 300},
+  'migration/last_etcd' : {'args' : with_ctl, 'timeout' : 300},
   'security/access_table' : {},
-  'security/certificate_files' : {'args' : as_ctl_test},
+  'security/certificate_files' : {'args' : with_ctl},
   'security/certificate_rules' : {'args' : with_ctl, 'timeout' : 600},
   'security/gateway_certificate' : {},
   'security/late_follower' : {},
@@ -192,9 +185,8 @@ foreach path, options : process_tests
   name = options.get('name', path.split('/')[-1])
   test(
     name,
-    process_python,
+    python,
     args : ['-B', files(path + '_test.py'), '--server', quorate] + options.get('args', []),
-    env : process_env,
     suite : options.get('suite', []),
     timeout : options.get('timeout', 120),
     kwargs : schedule.get(name, {}),
@@ -207,10 +199,9 @@ sweeps = {
 foreach name, options : sweeps
   test(
     name,
-    process_python,
+    python,
     args : ['-B', files('faults/corruption_sweep_test.py'), '--server', quorate] + with_ctl
       + ['--pages', options['pages']],
-    env : process_env,
     suite : options.get('suite', []),
     timeout : options['timeout'],
     kwargs : schedule.get(name, {}),
@@ -219,11 +210,10 @@ endforeach
 foreach protocol : ['2', '3']
   test(
     'discovery_v' + protocol,
-    process_python,
+    python,
     args : [
       '-B', files('healing/discovery_service_test.py'), '--server', quorate, 'V' + protocol,
     ],
-    env : process_env,
     timeout : 300,
     kwargs : schedule.get('discovery_v' + protocol, {}),
   )
@@ -231,9 +221,8 @@ endforeach
 foreach name, part : {'start' : 'AtTheStart', 'running' : 'WhileRunning', 'refused' : 'LeftAlone'}
   test(
     'repair_' + name,
-    process_python,
+    python,
     args : ['-B', files('healing/repair_test.py'), '--server', quorate] + with_ctl + [part],
-    env : process_env,
     timeout : 300,
     kwargs : schedule.get('repair_' + name, {}),
   )
@@ -241,9 +230,8 @@ endforeach
 foreach name, part : {'uploads' : 'Uploads', 'keeping' : 'Keeping', 'faults' : 'Faults'}
   test(
     'bucket_' + name,
-    process_python,
+    python,
     args : ['-B', files('backup/bucket_test.py'), '--server', quorate] + with_ctl + [part],
-    env : process_env,
     timeout : 180,
     kwargs : schedule.get('bucket_' + name, {}),
   )
@@ -254,15 +242,14 @@ endforeach
 # -C build/release --benchmark
 benchmark(
   'hostile',
-  process_python,
-  args : [files('hostile_test.py'), quorate],
+  python,
+  args : ['-B', files('hostile_test.py'), quorate],
   timeout : 600,
 )
 # Two PostgreSQL servers under Patroni. Takes minutes, and needs packages that few machines have.
 benchmark(
   'patroni',
-  process_python,
+  python,
   args : ['-B', files('cluster/patroni_test.py'), '--server', quorate],
-  env : process_env,
   timeout : 1200,
 )

@@ -1,21 +1,20 @@
-#!/usr/bin/python3 -B
 """Nothing in a request is accepted and then ignored. Each field of proto/, each metadata key and
 each parameter of v2 has a check in request_fields/ that shows its effect, or stands in
-WITHOUT_EFFECT with the reason. A new one that is in neither group fails this test.
-
-    request_fields_test.py --server PROGRAM
-"""
+WITHOUT_EFFECT with the reason. A new one that is in neither group fails this test."""
 
 import pathlib
 import re
 import sys
 import tempfile
 
-from cluster_member import kept_in_sight, make_members, start_all
-from grpc_calls import QUICK, expect, learn_messages, messages
 from request_fields import cluster, inspection, keys, metadata, queues, users, v2
 from request_fields.checks import Server
+from support.clients import messages
+from support.clients.grpc_calls import learn_messages
+from support.cluster import QUICK, kept_in_sight, start_all
+from support.cluster_member import make_members
 from support.program import arguments
+from support.waiting import expect
 
 SOURCES = pathlib.Path(__file__).resolve().parents[2] / "server"
 

@@ -7,10 +7,10 @@ page_args = [
   '--program', quoratectl,
   '--program', wal_dump,
 ]
-test('readme', process_python, args : [page_args, 'README.md'], timeout : 120, suite : 'release')
+test('readme', python, args : [page_args, 'README.md'], timeout : 120, suite : 'release')
 test(
   'manual',
-  process_python,
+  python,
   args : page_args,
   depends : [kill_test, sim_test, watch_test],  # named on these pages
   timeout : 300,

@@ -1,8 +1,7 @@
-#!/usr/bin/python3 -B
 """Runs the commands of README.md and of every page under docs/, and compares what they print with
 what the page says they print. Each page has a shell, a directory and servers of its own.
 
-    readme_test.py --source DIR --build DIR --program PATH... [PAGE...]
+    scripts/test manual [--test-args='PAGE...']
 
 `sh` blocks are commands that have to succeed; `console` blocks have commands behind "$ " (and "> ",
 where they go on), each followed by its exact output. Lines "..." stand for any lines. What differs
@@ -24,12 +23,11 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path += [TESTS, os.path.join(TESTS, "bench")]
+sys.path.append(str(Path(__file__).resolve().parents[1] / "bench"))
 
 import figures_pages  # noqa: E402
-from page import Failure, Page, check_links  # noqa: E402
 from support.etcd import require  # noqa: E402
+from support.page import Failure, Page, check_links  # noqa: E402
 from support.ports import free_port  # noqa: E402
 from support.program import skip  # noqa: E402
 from support.waiting import Wrong, wait_for_listener  # noqa: E402

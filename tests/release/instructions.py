@@ -1,7 +1,6 @@
 """Counts the server's instructions for each chief request with Callgrind. Unlike a rate, the count
 hardly depends on the machine or on its other work. It leaves out the kernel's part."""
 
-import base64
 import json
 import re
 import struct
@@ -14,6 +13,7 @@ from pathlib import Path
 from release.findings import Findings
 from release.subject import Subject
 from release.trees import SERVER, CannotRun
+from support.encoding import b64
 from support.server import Server
 
 GROWTH_MAX = 0.05
@@ -39,16 +39,12 @@ def _grpc(method: str, count: int, *fields: bytes) -> Load:
                 struct.pack(">BI", 0, len(message)) + message)
 
 
-def _json(**fields: bytes) -> dict[str, str]:
-    return {name: base64.b64encode(field).decode() for name, field in fields.items()}
-
-
 # Reads come first, so that no backend write of an earlier load counts for them.
 LOADS = {
     "read": _grpc("Range", 6000, b"k/7"),
     f"list of {KEYS} keys": _grpc("Range", 900, b"k/", b"k0"),
     "JSON read": Load("/v3/kv/range", 3000, "application/json",
-                      json.dumps(_json(key=b"k/7")).encode()),
+                      json.dumps({"key": b64("k/7")}).encode()),
     "v2 get": Load("/v2/keys/k", 3000, method="GET"),
     "v2 set": Load("/v2/keys/k", 3000, "application/x-www-form-urlencoded", b"value=" + VALUE,
                    "PUT"),
@@ -79,7 +75,7 @@ def _count(program: str, directory: Path) -> dict[str, float]:
                               "--fair-sched=yes", "--vgdb-poll=500",
                               f"--callgrind-out-file={directory}/counts"))
         for number in range(KEYS):
-            server.ask("kv/put", _json(key=b"k/%d" % number, value=VALUE))
+            server.put(b"k/%d" % number, VALUE)
         _send(server, LOADS["v2 set"], directory)
         callgrind("instrumentation", "on")
         for number, (name, load) in enumerate(LOADS.items(), 1):

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from release.trees import CTL, SERVER, CannotRun, Tree
 from support.cluster import form, kept_in_sight, start_all
+from support.ctl import endpoints, run_ctl
 from support.server import Server
 from support.waiting import WAIT_SECONDS, wait_for
 
@@ -30,10 +31,10 @@ class Sample:
     def ctl(self, line: str) -> subprocess.CompletedProcess[str]:
         variables = {key: value for key, value in os.environ.items()
                      if not key.startswith("ETCDCTL_")}
-        return subprocess.run(
-            [self.program, f"--endpoints={self.members[0].url}", *line.split()], text=True,
-            cwd=self.directory, env=variables | {"ETCDCTL_COMMAND_TIMEOUT": f"{WAIT_SECONDS}s"},
-            stdin=subprocess.DEVNULL, capture_output=True, timeout=2 * WAIT_SECONDS, check=False)
+        return run_ctl(endpoints(self.members[0]), *line.split(), program=self.program,
+                       cwd=self.directory,
+                       env=variables | {"ETCDCTL_COMMAND_TIMEOUT": f"{WAIT_SECONDS}s"},
+                       timeout=2 * WAIT_SECONDS)
 
 
 def request(port: int, method: str, path: str, body: str = "") -> tuple[int, str]:

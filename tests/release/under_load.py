@@ -12,7 +12,6 @@ SEED = "1"
 ROUNDS = ("upgrade", "full_rollback")
 SLOWER_FACTOR = 1.2  # smaller gaps occur between two runs of one program
 OVERLOAD_TEST = "tests/overload/run.py"
-PYTHON_PATH = ("tests/process", "tests/conformance", "tests/ctl", "tests/clients", "tests")
 
 
 def check_upgrade(subject: Subject) -> Findings:
@@ -66,10 +65,10 @@ def check_overload(subject: Subject) -> Findings:
     """The previous release is only shown. It may fail."""
     if not (ROOT / OVERLOAD_TEST).exists():
         return skipped(f"there is no {OVERLOAD_TEST}")
-    path = ":".join(str(ROOT / folder) for folder in PYTHON_PATH)
     before, today = (
         run_logged(name, sys.executable, "-B", ROOT / OVERLOAD_TEST, "--seed", SEED, "--server",
-                   tree.program(SERVER), "--ctl", tree.program(CTL), PYTHONPATH=path)
+                   tree.program(SERVER), "--ctl", tree.program(CTL),
+                   PYTHONPATH=str(ROOT / "tests"))
         for name, tree in (("overload-previous", subject.old), ("overload", subject.new)))
     for name, done in (("previous", before), ("today", today)):
         print(f"{name:8}  status {done.status}  {done.last_line()}")

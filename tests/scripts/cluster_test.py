@@ -1,7 +1,4 @@
-#!/usr/bin/python3 -B
 """scripts/cluster starts three members, stops them, starts them again, and leaves nothing behind.
-
-    cluster_test.py SCRIPT SERVER
 """
 
 import json
@@ -13,8 +10,7 @@ import sys
 import tempfile
 import urllib.request
 
-sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from support.ports import reserve  # noqa: E402
+from support.ports import reserve
 
 
 def is_free(port):

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""scripts/lint.py finds each kind of problem and reports its location.
-
-    lint_test.py REPOSITORY
-"""
+"""scripts/lint.py finds each kind of problem and reports its location."""
 
 import os
 import subprocess

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""scripts/test runs each test in one of its tiers, and prepares only what the chosen tests need.
-
-    plan_test.py REPOSITORY BUILD
-"""
+"""scripts/test runs each test in one of its tiers, and prepares only what the chosen tests need."""
 
 import json
 import subprocess
@@ -13,6 +9,7 @@ from pathlib import Path
 SOURCE, BUILD = Path(sys.argv.pop(1)), Path(sys.argv.pop(1))
 sys.path.append(str(SOURCE / "scripts"))
 
+import test_file  # noqa: E402
 import test_plan  # noqa: E402
 
 SUITES = {test["name"]: test["suite"]
@@ -32,7 +29,7 @@ class Plan(unittest.TestCase):
         self.assertEqual(needs, {"need_clients"})  # only Debian's packages
         self.assertEqual(left_out, len(rest))
         self.assertFalse(commit & rest)
-        self.assertLessEqual({"raft", "sim", "conformance"}, commit)
+        self.assertLessEqual({"raft", "sim_1", "conformance"}, commit)
         # A sanitized build leaves out the suite "release".
         self.assertLessEqual({name for name, suites in SUITES.items()
                               if not {"quorate:on-demand", "quorate:release"} & set(suites)},
@@ -57,6 +54,32 @@ class Plan(unittest.TestCase):
                               capture_output=True, text=True, check=False)
         self.assertEqual((done.returncode, done.stdout), (2, ""))
         self.assertIn("No such test: wla.", done.stderr)
+
+
+class OneFile(unittest.TestCase):
+    def call(self, action, file, *arguments):
+        return subprocess.run([test_file.__file__, action, BUILD, SOURCE / "tests" / file,
+                               *arguments], env={}, capture_output=True, text=True, check=False)
+
+    def test_a_file_selects_its_tests(self):
+        for file, expected in (("process/cluster/cluster_test.py", "cluster\n"),
+                               ("clients/with_curl.py", "curl_quorate\n"),
+                               ("power/power_test.py", "--suite on-demand power\n"),
+                               ("process/hostile_test.py", "--benchmark hostile\n")):
+            self.assertEqual(self.call("select", file).stdout, expected)
+        self.assertEqual(self.call("select", "support/server.py").returncode, 2)
+
+    def test_a_file_in_parts_runs_once(self):
+        file = (SOURCE / "tests/process/backup/bucket_test.py").resolve()
+        tests = test_file.tests_of(BUILD, file)[1]
+        self.assertGreater(len(tests), 1)
+        self.assertEqual(len(test_file.commands_of(file, tests)), 1)
+
+    def test_one_case_runs_and_a_wrong_name_fails(self):
+        for case, status in (("OneFile.test_a_file_in_parts_runs_once", 0), ("OneFile.absent", 1)):
+            done = self.call("run", "scripts/plan_test.py", case)
+            self.assertEqual(done.returncode, status, done.stderr)
+            self.assertIn("Ran 1 test ", done.stderr)
 
 
 if __name__ == "__main__":

@@ -1,24 +1,16 @@
-#!/usr/bin/python3 -B
-"""The comparisons of scripts/release-check, without any release.
+"""The comparisons of scripts/release-check, without any release."""
 
-    release_check_test.py REPOSITORY
-"""
-
-import os
-import sys
 import unittest
 
-sys.path.append(os.path.join(sys.argv.pop(1), "tests"))
-
-from release import texts  # noqa: E402
-from release.failures import Outcome, by_page, compare_runs, outcome_of  # noqa: E402
-from release.fields import fields_in  # noqa: E402
-from release.findings import Findings, judge, missing, skipped  # noqa: E402
-from release.flags import commands_in, flags_in  # noqa: E402
-from release.instructions import compare_counts  # noqa: E402
-from release.literals import literals_in  # noqa: E402
-from release.metrics import metrics_in  # noqa: E402
-from release.under_load import compare_rows  # noqa: E402
+from release import texts
+from release.failures import Outcome, by_page, compare_runs, outcome_of
+from release.fields import fields_in
+from release.findings import Findings, judge, missing, skipped
+from release.flags import commands_in, flags_in
+from release.instructions import compare_counts
+from release.literals import literals_in
+from release.metrics import metrics_in
+from release.under_load import compare_rows
 
 
 class Judging(unittest.TestCase):

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""scripts/setup.sh waits for apt's locks, and names the libraries on a system without apt.
-
-    setup_test.py SOURCE_DIR
-"""
+"""scripts/setup.sh waits for apt's locks, and names the libraries on a system without apt."""
 
 import fcntl
 import os

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""The last line of scripts/test counts what passed, failed and was skipped.
-
-    summary_test.py REPOSITORY
-"""
+"""The last line of scripts/test counts what passed, failed and was skipped."""
 
 import json
 import os

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""scripts/tidy_units.py selects the translation units that show a change.
-
-    tidy_units_test.py REPOSITORY
-"""
+"""scripts/tidy_units.py selects the translation units that show a change."""
 
 import json
 import subprocess

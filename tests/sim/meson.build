@@ -47,11 +47,21 @@ sim_test = executable(
 )
 # A sanitized or emulated program is up to a hundred times slower.
 sim_is_slow = is_sanitized or meson.is_cross_build()
-sim_seeds = sim_is_slow ? ['--seeds', '4', '--steps', '10000'] : []
-test(
-  'sim', sim_test, args : sim_seeds, timeout : 240,
-  kwargs : schedule.get('sim', {}),
-)
+sim_steps = sim_is_slow ? ['--steps', '10000'] : []
+sim_seeds = sim_is_slow ? ['--seeds', '4', sim_steps] : []
+# One series of seeds, in parts that run side by side.
+per_part = sim_is_slow ? 1 : 75
+foreach part : range(4)
+  name = 'sim_@0@'.format(part + 1)
+  test(
+    name,
+    sim_test,
+    args : ['--skip', (part * per_part).to_string(), '--seeds', per_part.to_string(), sim_steps],
+    suite : 'sim',
+    timeout : 120,
+    kwargs : schedule.get(name, {}),
+  )
+endforeach
 test(
   'sim_join', sim_test, args : ['--join', sim_seeds], timeout : 120,
   kwargs : schedule.get('sim_join', {}),

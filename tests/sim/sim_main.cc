@@ -1,13 +1,14 @@
 // Runs simulated clusters. The same seed always gives the same run.
 //
 //   sim_test [--raft | --sqlite | --join] [--seed N] [--seeds N] [--members N] [--steps N]
-//            [--trace] [--to-failure]
+//            [--skip N] [--trace] [--to-failure]
 //
 // --raft        bare raft nodes instead of whole members
 // --sqlite      members have the server's own backend, and transfer its files: slower
 // --join        machines enter by --join, lose their disks, and claim each other's names
 // --seed        the first seed (QUORATE_SEED, or 1)
 // --seeds       how many, one after the other (300)
+// --skip        begin so many seeds after the first, to split a series
 // --members     how many begin; otherwise each seed decides
 // --steps       things that happen before the faults end (30000)
 // --trace       print the end of the trace of every run
@@ -55,6 +56,7 @@ std::uint64_t number_from(std::string_view text) {
 Flags flags_from(int argc, char** argv) {
   Flags flags;
   flags.first.seed = quorate::first_seed();
+  std::uint64_t skipped = 0;
   const std::map<std::string_view, bool*> switches{{"--raft", &flags.is_raft},
                                                    {"--sqlite", &flags.first.uses_sqlite},
                                                    {"--join", &flags.is_join},
@@ -72,6 +74,8 @@ Flags flags_from(int argc, char** argv) {
       flags.first.seed = value;
     } else if (name == "--seeds") {
       flags.seeds = value;
+    } else if (name == "--skip") {
+      skipped = value;
     } else if (name == "--members") {
       flags.first.members = value;
     } else if (name == "--steps") {
@@ -80,6 +84,7 @@ Flags flags_from(int argc, char** argv) {
       throw std::runtime_error{"unknown flag " + std::string{name}};
     }
   }
+  flags.first.seed += skipped;
   return flags;
 }
 

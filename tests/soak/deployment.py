@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-import os
 import random
 import shutil
 import signal
@@ -12,9 +11,6 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from cluster_network import make_networks
-from container_hosts import Hosts
-from object_store import KEY_ID, SECRET, Proxy, Store
 from overload import wire
 from soak.checks.history import History
 from soak.hardware import Hardware, build_library
@@ -22,6 +18,10 @@ from soak.machine import Machine
 from soak.pki import SERVICE, Pki
 from soak.switch import Switch
 from soak.timeline import Timeline
+from support.cluster_network import make_networks
+from support.container_hosts import Hosts
+from support.ctl import endpoints, run_ctl
+from support.object_store import KEY_ID, SECRET, Proxy, Store
 
 Json = dict[str, Any]
 
@@ -167,15 +167,14 @@ class Deployment:
     def ctl(self, *words: str, seconds: int = 60) -> subprocess.CompletedProcess[str]:
         """Runs as root. It reaches the object storage directly, without the proxy's faults."""
         certificate, key = self.pki.steady_files("root")
-        command = [self._ctl, "--endpoints=" + ",".join(each.url for each in self.members()),
-                   f"--cacert={self.pki.trusted}", f"--cert={certificate}", f"--key={key}", *words]
         try:
-            return subprocess.run(
-                command, capture_output=True, text=True, check=False, timeout=seconds,
-                stdin=subprocess.DEVNULL,
-                env={**os.environ, **self._variables(f"127.0.0.1:{self.store.port}")})
+            done: subprocess.CompletedProcess[str] = run_ctl(
+                endpoints(*self.members()), f"--cacert={self.pki.trusted}", f"--cert={certificate}",
+                f"--key={key}", *words, program=self._ctl, timeout=seconds,
+                variables=self._variables(f"127.0.0.1:{self.store.port}"))
+            return done
         except subprocess.TimeoutExpired:
-            return subprocess.CompletedProcess(command, -1, "", f"interrupted after {seconds} s")
+            return subprocess.CompletedProcess(words, -1, "", f"interrupted after {seconds} s")
 
     def status(self) -> Json:
         done = self.ctl("status", "-w", "json", "--command-timeout=5s")  # for a busy machine

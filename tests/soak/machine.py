@@ -13,11 +13,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
-import cluster_network
 from soak.hardware import Hardware
 from soak.switch import Switch
 from soak.timeline import Timeline
 from soak.violation import Violation
+from support import cluster_network
 
 NETWORKS = {"others": 1, "clients": 2}
 PEER_PORTS = (2380, 2381)

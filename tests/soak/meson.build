@@ -2,9 +2,8 @@
 soak_args = ['-B', files('run.py'), '--server', quorate] + with_ctl
 test(
   'soak',
-  process_python,
+  python,
   args : soak_args + ['--minutes', '0.5', '--seed', '11'],
-  env : process_env,
   suite : 'release',
   timeout : 900,
   kwargs : schedule.get('soak', {}),
@@ -20,18 +19,16 @@ foreach bug : [
 ]
   test(
     'soak_finds_' + bug,
-    process_python,
+    python,
     args : soak_args + ['--minutes', '2', '--seed', '1', '--plant', bug],
-    env : process_env,
     suite : 'on-demand',
     timeout : 300,
   )
 endforeach
 test(
   'soak_server_bugs',
-  process_python,
+  python,
   args : ['-B', files('server_bugs.py')] + with_ctl,
-  env : process_env,
   suite : 'on-demand',
   timeout : 7200,
 )

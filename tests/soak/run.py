@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """Runs a production cluster under random faults, and checks its data and its reports.
 
 The seed repeats the plan of the faults, but not the timing of the processes. A failure keeps the
@@ -19,8 +18,6 @@ import time
 import traceback
 from pathlib import Path
 
-import object_store
-from grpc_calls import learn_messages
 from soak import switch
 from soak.deployment import Deployment
 from soak.faults import FAULTS
@@ -30,8 +27,11 @@ from soak.plants import PLANTS
 from soak.rounds import Rounds
 from soak.timeline import Timeline
 from soak.violation import Inconclusive, Violation
+from support import object_store
+from support.clients.grpc_calls import learn_messages
 from support.etcd import ETCD
-from support.program import enter_namespaces, skip
+from support.namespaces import enter_namespaces
+from support.program import skip
 
 KINDS = [*FAULTS, *LOADS, "delay", *OPERATIONS, "availability", "tolerance"]
 SKIP_STATUS = 77

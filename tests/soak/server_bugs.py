@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """Plants one bug after the other in a copy of the server, and expects the soak test to find each
 with its faults on. The copy is in build/soak-bugs; a bug costs one compile and a link."""
 

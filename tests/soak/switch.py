@@ -6,7 +6,7 @@ import struct
 import subprocess
 from pathlib import Path
 
-from cluster_network import ip
+from support.cluster_network import ip
 
 TUN = "/dev/net/tun"
 _TUNSETIFF, _IFF_TAP, _IFF_NO_PI = 0x400454CA, 0x0002, 0x1000

@@ -1,1 +1,1 @@
-"""Shared by the tests in Python: servers, clusters, ports, waiting and certificates."""
+"""All code that the Python tests of several folders share. docs/developing.md has a map."""

@@ -1,6 +1,7 @@
 """Certificates, made by openssl. The files of NAME are NAME.crt and NAME.key in the directory."""
 
 import os
+import ssl
 import subprocess
 from pathlib import Path
 
@@ -47,3 +48,17 @@ def make_certificates(folder):
     for name in ("server", "user"):
         issue(folder, name, "ca", "IP:127.0.0.1,DNS:localhost",
               extensions=["extendedKeyUsage=serverAuth,clientAuth"])
+
+
+def tls_in(directory):
+    """Makes certificates. Returns flags for a server that demands them, and a client context."""
+    make_certificates(directory)
+
+    def path(name):
+        return os.path.join(directory, name)
+
+    context = ssl.create_default_context(cafile=path("ca.crt"))
+    context.load_cert_chain(path("user.crt"), path("user.key"))
+    flags = ["--cert-file", path("server.crt"), "--key-file", path("server.key"),
+             "--trusted-ca-file", path("ca.crt"), "--client-cert-auth"]
+    return flags, context

@@ -2,12 +2,9 @@
 
 import argparse
 import os
-import subprocess
 import sys
 
 from support.seed import default_seed, print_replay
-
-_IN_NAMESPACES = "QUORATE_IN_NAMESPACES"  # set in the environment of the second run
 
 
 def skip(reason):
@@ -34,28 +31,19 @@ def arguments(*programs, has_seed=False, **defaults):
     return parsed
 
 
+def _split_off(option, words):
+    parser = argparse.ArgumentParser(add_help=False, allow_abbrev=False)
+    parser.add_argument(option, dest="program", type=os.path.abspath)
+    known, rest = parser.parse_known_args(words)
+    return known.program, rest
+
+
+def given_program(option):
+    """Returns the program after the last `option`, or None."""
+    return _split_off(option, sys.orig_argv)[0]
+
+
 def take_program(option):
-    """Returns the program after `option`, and removes both from the arguments for unittest."""
-    at = sys.argv.index(option)
-    program = os.path.abspath(sys.argv[at + 1])
-    del sys.argv[at:at + 2]
+    """The same, but also removes the option from the arguments for unittest."""
+    program, sys.argv[1:] = _split_off(option, sys.argv[1:])
     return program
-
-
-def is_in_namespaces():
-    return _IN_NAMESPACES in os.environ
-
-
-def enter_namespaces(*options, probe=("true",), keeps_user=False):
-    """Starts the test again as root of a user namespace, with further `options` of unshare. Returns
-    True in the second run, and False if the system refuses the namespaces or the command `probe`.
-    `keeps_user` leaves out the user namespace: only the real root may mount a block device.
-    """
-    if is_in_namespaces():
-        return True
-    unshare = ["unshare", *([] if keeps_user else ["--user", "--map-root-user"]), *options]
-    if subprocess.run([*unshare, *probe], capture_output=True, check=False).returncode != 0:
-        return False
-    sys.stdout.flush()
-    os.execvpe("unshare", [*unshare, sys.executable, *sys.orig_argv[1:]],
-               {**os.environ, _IN_NAMESPACES: "1"})

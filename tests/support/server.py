@@ -8,6 +8,7 @@ import os
 import signal
 import subprocess
 
+from support.encoding import key_value
 from support.ports import free_port
 from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
@@ -176,6 +177,10 @@ class Server:
         if response.status != 200:
             raise Wrong(f"{path} gets {response.status} {body[:300]}")
         return json.loads(body)
+
+    def put(self, key, value="", **fields):
+        """Returns the revision."""
+        return int(self.ask("kv/put", key_value(key, value, **fields))["header"]["revision"])
 
     def disconnect(self):
         """Closes the connection of ask(). The next call opens another."""

@@ -1,7 +1,8 @@
 """The console shows users and roles, and root changes them there."""
 
-from access_client import token
-from console_case import MARKUP, ConsoleCase, encoded, main, prefix_range
+from console_case import MARKUP, ConsoleCase, main, prefix_range
+from support.clients.access_client import token
+from support.encoding import b64
 
 
 class Access(ConsoleCase):
@@ -91,7 +92,7 @@ class Access(ConsoleCase):
                                ("READ", b"k\xff", b""), ("READWRITE", b"p/", b"p0"),
                                ("READ", b"z", b"\0")):
             self.ask("auth/role/grant", name=role,
-                     perm={"permType": kind, "key": encoded(key), "range_end": encoded(end)})
+                     perm={"permType": kind, "key": b64(key), "range_end": b64(end)})
         for user in users:
             self.ask("auth/user/add", name=user, options={"no_password": True})
             self.addCleanup(self.ask, "auth/user/delete", name=user)

@@ -3,8 +3,9 @@
 import json
 import threading
 
-from console_case import MARKUP, ConsoleCase, encoded, main
-from member_case import stop
+from console_case import MARKUP, ConsoleCase, main
+from support.cases.member_case import stop
+from support.encoding import b64
 
 
 class Activity(ConsoleCase):
@@ -30,7 +31,7 @@ class Activity(ConsoleCase):
 
         self.tab.click("Live")
         self.sees_watchers(0)
-        self.ask("kv/deleterange", key=encoded("app/before"))
+        self.ask("kv/deleterange", key=b64("app/before"))
         self.tab.click("Paused")
         changes[:0] = [("Deleted", "app/before", "")]
         self.sees_changes(*changes)

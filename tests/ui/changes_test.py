@@ -1,6 +1,7 @@
 """The console creates, edits, deletes and restores keys, and only what the user has confirmed."""
 
-from console_case import ConsoleCase, encoded, main
+from console_case import ConsoleCase, main
+from support.encoding import b64
 from tab import CONTROL
 
 
@@ -124,7 +125,7 @@ class Changes(ConsoleCase):
         before = self.values("app/")
         self.put_all(["app/changed", "app/added", "other"], "new")
         self.put("app/rewritten", "old")
-        self.ask("kv/deleterange", key=encoded("app/deleted"))
+        self.ask("kv/deleterange", key=b64("app/deleted"))
         self.ask("lease/revoke", ID=ended)
         self.open("keys", folder="app/")
         self.tab.click("Restore…")

@@ -13,7 +13,7 @@ import shutil
 import signal
 import subprocess
 
-from member import WAIT_SECONDS, Wrong
+from support.waiting import WAIT_SECONDS, Wrong
 
 PROGRAM = shutil.which("chromium-headless-shell") or shutil.which("chromium")
 FLAGS = (

@@ -2,10 +2,10 @@
 
 import os
 
-from cluster_member import leader_of
 from console_case import ConsoleCase, main
-from member import Wrong, free_port, wait_for
-from support.waiting import paused
+from support.cluster import leader_of
+from support.ports import free_port
+from support.waiting import Wrong, paused, wait_for
 
 
 class Cluster(ConsoleCase):

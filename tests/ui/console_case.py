@@ -6,23 +6,21 @@ import tempfile
 import unittest
 import urllib.parse
 
-import member_case
-from access_client import CHEAP_HASHES, send
 from chromium import PROGRAM, Chromium
-from cluster_member import leader_of, make_members, start_all
-from member import Wrong
+from support.cases import member_case
+from support.clients.access_client import CHEAP_HASHES, send
+from support.cluster import leader_of, start_all
+from support.cluster_member import make_members
+from support.encoding import b64, key_value
 from support.program import skip
+from support.waiting import Wrong
 from tab import Tab
 
 MARKUP = '<img src=x onerror="alert(1)"><script>alert(2)<script>'
 
 
-def encoded(data):
-    return base64.b64encode(data if isinstance(data, bytes) else data.encode()).decode()
-
-
 def prefix_range(prefix):
-    return {"key": encoded(prefix), "range_end": encoded(prefix[:-1] + chr(ord(prefix[-1]) + 1))}
+    return {"key": b64(prefix), "range_end": b64(prefix[:-1] + chr(ord(prefix[-1]) + 1))}
 
 
 def protobuf(*fields):
@@ -120,16 +118,14 @@ class ConsoleCase(unittest.TestCase):
 
     @classmethod
     def put(cls, key, value="", **more):
-        response = cls.ask("kv/put", key=encoded(key), value=encoded(value), **more)
-        return int(response["header"]["revision"])
+        return int(cls.ask("kv/put", **key_value(key, value, **more))["header"]["revision"])
 
     @classmethod
     def put_all(cls, keys, value=""):
-        cls.ask("kv/txn", success=[{"request_put": {"key": encoded(key), "value": encoded(value)}}
-                                   for key in keys])
+        cls.ask("kv/txn", success=[{"request_put": key_value(key, value)} for key in keys])
 
     def stored(self, key):
-        return self.ask("kv/range", key=encoded(key)).get("kvs", [None])[0]
+        return self.ask("kv/range", key=b64(key)).get("kvs", [None])[0]
 
     def value(self, key):
         found = self.stored(key)
@@ -140,7 +136,7 @@ class ConsoleCase(unittest.TestCase):
                 for kv in self.ask("kv/range", **prefix_range(prefix)).get("kvs", [])}
 
     def clear(self):
-        self.ask("kv/deleterange", key=encoded("\0"), range_end=encoded("\0"))
+        self.ask("kv/deleterange", key=b64("\0"), range_end=b64("\0"))
 
 
 def main():

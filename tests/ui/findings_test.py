@@ -1,21 +1,17 @@
 """The console and `quoratectl status` draw the same conclusions from the same Overview.
 
-    findings_test.py --server PROGRAM --ctl PROGRAM [unittest's arguments]
-
 A real member would need hours to reach the thresholds, so a stub sends each case's Overview.
 """
 
 import importlib
 import json
-import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 from console_case import ConsoleCase, main
-from grpc_calls import grpc, learn_messages
-from support.program import take_program
+from support.clients.grpc_calls import grpc, learn_messages
+from support.ctl import run_ctl
 
-CTL = take_program("--ctl")
 NOW, HOUR, DAY = int(time.time()), 3600, 86400
 LATE = HOUR + HOUR // 2 + 600  # docs/status.md: half an interval and ten minutes of grace
 IDS = {"a": 1, "b": 2, "c": 3}
@@ -114,8 +110,8 @@ class Findings(ConsoleCase):
                                   leader=1, quota=1000, time=NOW, **up(DAY) | own)
 
     def status(self):
-        done = subprocess.run([CTL, f"--endpoints={self.urls['a']}", "--command-timeout=30s",
-                               "status", "-w", "json"], capture_output=True, check=False)
+        done = run_ctl(f"--endpoints={self.urls['a']}", "--command-timeout=30s", "status", "-w",
+                       "json", text=False)
         found = json.loads(done.stdout)
         return found["health"], [each["problem"] for each in found["findings"]]
 

@@ -1,6 +1,7 @@
 """The console shows keys: the tree, the search, values and their history, whatever their bytes."""
 
-from console_case import MARKUP, ConsoleCase, encoded, kubernetes_pod, main
+from console_case import MARKUP, ConsoleCase, kubernetes_pod, main
+from support.encoding import b64
 
 
 class Keys(ConsoleCase):
@@ -24,7 +25,7 @@ class Keys(ConsoleCase):
         self.put_all(["app/port", "app/name"], "two")
         self.sees_rows("app/ 3", "db/ 1", "name", "port", "zone")
         self.tab.sees("pre", "two")
-        self.ask("kv/deleterange", key=encoded("app/port"))
+        self.ask("kv/deleterange", key=b64("app/port"))
         self.sees_rows("app/ 2", "db/ 1", "name", "zone")
         self.tab.sees(".details", "This key does not exist")
 
@@ -139,7 +140,7 @@ class Keys(ConsoleCase):
     def test_the_history_shows_differences_until_a_compaction(self):
         created = self.put("conf", '{"a":1,"b":2}')
         changed = self.put("conf", '{"a":1,"b":3}')
-        self.ask("kv/deleterange", key=encoded("conf"))
+        self.ask("kv/deleterange", key=b64("conf"))
         self.open("keys", key="conf", tab="history")
         self.tab.sees_exactly(".change .badge", ["Deleted", "Changed", "Created"])
         self.tab.sees_exactly("li:nth-child(2) :is(del, ins)", ['"b": 2', '"b": 3'])

@@ -2,8 +2,9 @@
 
 import tempfile
 
-from access_client import token
-from console_case import ConsoleCase, encoded, main, prefix_range
+from console_case import ConsoleCase, main, prefix_range
+from support.clients.access_client import token
+from support.encoding import b64
 
 
 class Login(ConsoleCase):
@@ -55,7 +56,7 @@ class Login(ConsoleCase):
         self.agree("Delete 1 key")
         self.sees_rows("app/ 1", "web/ 1", "new", "docs/ 1")
         self.put("app/web/port", "open")
-        self.ask("kv/deleterange", key=encoded("app/web/new"))
+        self.ask("kv/deleterange", key=b64("app/web/new"))
 
         self.open("keys", key="docs/readme")
         self.tab.sees_exactly(".heading button:disabled", ["Edit", "Delete"])

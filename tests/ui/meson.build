@@ -4,11 +4,10 @@ foreach name : [
 ]
   test(
     'ui_' + name,
-    process_python,
+    python,
     args : [
       '-B', files(name + '_test.py'), '--server', quorate, name == 'findings' ? with_ctl : [],
     ],
-    env : process_env,
     suite : name == 'many_keys' ? ['ui', 'release'] : 'ui',
     timeout : 300,
     kwargs : schedule.get('ui_' + name, {}),
@@ -16,8 +15,7 @@ foreach name : [
 endforeach
 benchmark(
   'ui_screenshots',
-  process_python,
+  python,
   args : ['-B', files('screenshots.py'), '--server', quorate],
-  env : process_env,
   timeout : 600,
 )

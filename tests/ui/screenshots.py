@@ -11,8 +11,9 @@ import pathlib
 import threading
 import time
 
-from cluster_member import leader_of
-from console_case import ConsoleCase, encoded, kubernetes_pod, main, prefix_range
+from console_case import ConsoleCase, kubernetes_pod, main, prefix_range
+from support.cluster import leader_of
+from support.encoding import b64
 
 FOLDER = pathlib.Path("screenshots")
 LOOKS = (("light", "light", 1280, 980), ("dark", "dark", 1280, 980), ("narrow", "light", 390, 860))
@@ -80,7 +81,7 @@ class Screenshots(ConsoleCase):
         is_over.wait(28)  # fills the charts
         self.shoot("cluster", ".backups", "ago")
         self.tab.click("Activity")
-        self.ask("kv/deleterange", key=encoded("users/00007"))
+        self.ask("kv/deleterange", key=b64("users/00007"))
         self.put("config/cart/port", "8080")
         self.tab.sees(".clients td")
         self.shoot("activity", ".feed", "config/cart/port")

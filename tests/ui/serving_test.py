@@ -4,7 +4,7 @@ import contextlib
 import http.client
 import pathlib
 
-from member_case import MemberCase, main
+from support.cases.member_case import MemberCase, main
 
 PAGE = pathlib.Path(__file__).resolve().parents[2] / "server" / "ui" / "page"
 TYPES = {".css": "text/css", ".html": "text/html", ".js": "text/javascript",

@@ -4,7 +4,7 @@ import base64
 import json
 import time
 
-from member import WAIT_SECONDS, Wrong
+from support.waiting import WAIT_SECONDS, Wrong
 
 KEY_CODES = {"Backspace": 8, "Tab": 9, "Enter": 13, "Escape": 27, "End": 35, "Home": 36,
              "ArrowLeft": 37, "ArrowUp": 38, "ArrowRight": 39, "ArrowDown": 40, "/": 191}

@@ -1,6 +1,5 @@
 """The everyday commands on a million keys, and the plain HTTP routes beside the JSON gateway."""
 
-import base64
 import json
 from collections.abc import Iterator
 
@@ -9,6 +8,7 @@ from results import Sample
 from scenario import Bench, Outcome, Step
 from server_rows import h2load
 from servers import Failure
+from support.encoding import b64
 
 FOLDERS = 100
 
@@ -41,8 +41,7 @@ def measure_routes(bench: Bench) -> Iterator[Sample]:
     key, value = "app/port", "v" * SMALL.value_bytes
 
     def gateway(**fields: str) -> str:
-        return json.dumps({name: base64.b64encode(text.encode()).decode()
-                           for name, text in fields.items()})
+        return json.dumps({name: b64(text) for name, text in fields.items()})
 
     loads = [("JSON gateway, put", "POST", "/v3/kv/put", gateway(key=key, value=value)),
              ("JSON gateway, range", "POST", "/v3/kv/range", gateway(key=key))]

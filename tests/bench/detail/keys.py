@@ -1,6 +1,5 @@
 """An empty server, small requests with their CPU time, and a store of a million keys."""
 
-import base64
 import json
 import subprocess
 import time
@@ -10,6 +9,7 @@ from kv_steps import SMALL
 from results import Sample
 from scenario import Bench, Step
 from server_rows import h2load
+from support.encoding import b64
 
 
 def measure_empty(bench: Bench) -> Iterator[Sample]:
@@ -36,7 +36,7 @@ def grpc_rate(kind: str, connections: int, streams: int) -> Step:
 
 def json_rate(method: str, **fields: bytes) -> Step:
     name = f"JSON {method} of one key, 10 connections"
-    body = json.dumps({field: base64.b64encode(value).decode() for field, value in fields.items()})
+    body = json.dumps({field: b64(value) for field, value in fields.items()})
 
     def measure(bench: Bench) -> Iterator[Sample]:
         requests = bench.size(20_000)

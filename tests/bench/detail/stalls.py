@@ -5,7 +5,6 @@ thread has used between two answers. The probe has real-time priority if the use
 other programs on the machine play no part.
 """
 
-import base64
 import contextlib
 import http.client
 import json
@@ -21,6 +20,7 @@ from results import Sample
 from scenario import Bench
 from server_rows import V2_CLIENTS, h2load
 from servers import TIMEOUT, Failure
+from support.encoding import b64
 
 LEASE = 7
 WATCHERS = 10
@@ -77,10 +77,6 @@ def puts(numbers: range) -> bytes:
 
 # ---- Clients
 
-def text(key: bytes) -> str:
-    return base64.b64encode(key).decode()
-
-
 class Clients:
     """Each request is a curl of its own, so that reading its response does not delay the probe."""
 
@@ -109,7 +105,7 @@ class Clients:
             self.call("auth/user/grant", user=name, role=name)
         for key, end in ((b"/k/", b"/k0"), (b"other", b"")):
             self.call("auth/role/grant", name=USER,
-                      perm={"permType": "READWRITE", "key": text(key), "range_end": text(end)})
+                      perm={"permType": "READWRITE", "key": b64(key), "range_end": b64(end)})
         self.call("auth/enable")
         self.token = self.call("auth/authenticate", name=USER, password=PASSWORD)["token"]
 
@@ -214,8 +210,8 @@ def reads(clients: Clients) -> Iterator[Sample]:
 
 def batches(clients: Clients) -> Iterator[Sample]:
     stall, batch = clients.stall, clients.batch
-    put = {"key": text(b"/k/batch"), "lease": LEASE}
-    yield stall(f"{BATCH} gets", batch("kv/range", key=text(b"/k/00000000")))
+    put = {"key": b64(b"/k/batch"), "lease": LEASE}
+    yield stall(f"{BATCH} gets", batch("kv/range", key=b64(b"/k/00000000")))
     yield stall(f"{BATCH} leased puts", batch("kv/put", **put))
     yield stall(f"{BATCH} txns, a leased put each", batch("kv/txn", success=[{"request_put": put}]))
     yield stall(f"{BATCH} keep-alives",

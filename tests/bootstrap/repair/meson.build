@@ -15,7 +15,7 @@ test(
 )
 
 # The same tests, on a copy of the rules in which a variable switches on one of many faults.
-repair_faults = [find_program('/usr/bin/python3'), '-B', files('faults.py')]
+repair_faults = [python, '-B', files('faults.py')]
 faulty_rules = custom_target(
   input : repair_rules + hash_rule,
   output : 'faulty_rules.cc',

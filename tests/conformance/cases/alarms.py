@@ -1,7 +1,8 @@
 """Alarms, in both forms: how they are raised and cleared, what they hold back, who shows them."""
 
-from harness.requests import compact, delete, get, op_delete, op_get, op_put, op_txn, put, txn
-from harness.steps import Grpc, get as http_get, post
+from conformance.harness.requests import (compact, delete, get, op_delete, op_get, op_put, op_txn,
+                                          put, txn)
+from conformance.harness.steps import Grpc, get as http_get, post
 
 KEY = '"key":"YQ=="'
 

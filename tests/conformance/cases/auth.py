@@ -1,23 +1,11 @@
 """Users, roles, permissions and tokens, and what every other call asks of its caller."""
 
-from harness.compare import ANYTHING
-from harness.requests import (
-    ALL,
-    cmp,
-    compact,
-    delete,
-    get,
-    get_all,
-    op_delete,
-    op_get,
-    op_put,
-    op_txn,
-    put,
-    txn,
-)
-from harness.steps import Grpc
-from harness.streams import Talk
-from harness.users import As, Login
+from conformance.harness.compare import ANYTHING
+from conformance.harness.requests import (ALL, cmp, compact, delete, get, get_all, op_delete,
+                                          op_get, op_put, op_txn, put, txn)
+from conformance.harness.steps import Grpc
+from conformance.harness.streams import Talk
+from conformance.harness.users import As, Login
 
 READ, WRITE, READWRITE = "READ", "WRITE", "READWRITE"
 

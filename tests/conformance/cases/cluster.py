@@ -1,8 +1,8 @@
 """Members: added, updated, promoted and removed as far as a single started member can."""
 
-from harness.requests import get, put
-from harness.steps import Grpc, post
-from harness.streams import Talk
+from conformance.harness.requests import get, put
+from conformance.harness.steps import Grpc, post
+from conformance.harness.streams import Talk
 
 URL = "http://127.0.0.1:1"
 HEX_ID = 0x1122334455667788

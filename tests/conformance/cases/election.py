@@ -1,9 +1,9 @@
 """Election: candidates and their order, what leaders proclaim, what observers are told."""
 
-from harness.key_space import current_revision
-from harness.requests import compact, delete, get, put
-from harness.steps import Grpc, post
-from harness.streams import Talk
+from conformance.harness.key_space import current_revision
+from conformance.harness.requests import compact, delete, get, put
+from conformance.harness.steps import Grpc, post
+from conformance.harness.streams import Talk
 
 FIRST = 7  # the revision at which the first candidate wins
 CAMPAIGN, OBSERVE = "Election/Campaign", "Election/Observe"

@@ -1,7 +1,7 @@
 """The JSON gateway: every call that has to do with keys, members and maintenance, over HTTP."""
 
-from harness.compare import ANYTHING
-from harness.steps import get, post, request
+from conformance.harness.compare import ANYTHING
+from conformance.harness.steps import get, post, request
 
 FOO, BAR, BAZ = "Zm9v", "YmFy", "YmF6"
 ALL = '"key":"AA==","range_end":"AA=="'

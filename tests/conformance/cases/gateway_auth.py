@@ -2,8 +2,8 @@
 
 import json
 
-from harness.steps import post
-from harness.users import As, Login
+from conformance.harness.steps import post
+from conformance.harness.users import As, Login
 
 # Headers that identify the caller. TOKEN stands for the user's token.
 PLAIN = "Authorization: TOKEN"

@@ -3,7 +3,7 @@
 import os
 import random
 
-from harness.steps import post
+from conformance.harness.steps import post
 
 SEED = int(os.environ.get("QUORATE_SEED", "2026"))
 MUTATIONS = 300

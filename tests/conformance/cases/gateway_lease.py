@@ -1,6 +1,6 @@
 """Leases over the JSON gateway, and keys attached to them."""
 
-from harness.steps import post
+from conformance.harness.steps import post
 
 
 def leases():

@@ -1,8 +1,8 @@
 """Streams over the JSON gateway: watches and keep-alives, one JSON value a line."""
 
-from harness.requests import delete, put
-from harness.steps import Grpc, post
-from harness.streams import Talk
+from conformance.harness.requests import delete, put
+from conformance.harness.steps import Grpc, post
+from conformance.harness.streams import Talk
 
 
 def watch(name, body, steps=(), count=1):

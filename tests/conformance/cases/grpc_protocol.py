@@ -1,8 +1,8 @@
 """gRPC on the wire: methods, framing, encodings, limits, deadlines, metadata."""
 
-from harness.requests import get
-from harness.steps import Grpc, GrpcRaw, grpc_frame
-from harness.streams import Talk
+from conformance.harness.requests import get
+from conformance.harness.steps import Grpc, GrpcRaw, grpc_frame
+from conformance.harness.streams import Talk
 
 KEY_A = b"\x0a\x01a"  # RangeRequest{key: "a"}
 RANGE_A = grpc_frame(KEY_A)

@@ -1,7 +1,7 @@
 """Flags that say who may talk HTTP: origins, hosts, no gateway at all."""
 
-from harness.requests import put
-from harness.steps import Http, get, post, request
+from conformance.harness.requests import put
+from conformance.harness.steps import Http, get, post, request
 
 FLAGS = [
     "--cors=http://trusted.example:80,https://other.example:443",

@@ -2,9 +2,9 @@
 
 import struct
 
-from harness import http2
-from harness.http2 import frame
-from harness.steps import Http2, grpc_response, grpc_frame, grpc_headers
+from conformance.harness import http2
+from conformance.harness.http2 import frame
+from conformance.harness.steps import Http2, grpc_frame, grpc_headers, grpc_response
 
 RANGE = "/etcdserverpb.KV/Range"
 RANGE_A = grpc_frame(b"\x0a\x01a")

@@ -2,7 +2,7 @@
 
 import re
 
-from harness.steps import get, request
+from conformance.harness.steps import get, request
 
 FLAGS = ["--enable-v2=false"]
 

@@ -1,6 +1,6 @@
 """HTTP/1.1 itself: connections, framing of bodies, what is malformed."""
 
-from harness.steps import Http, request
+from conformance.harness.steps import Http, request
 
 GET = b"GET /version HTTP/1.1\r\nHost: HOST\r\n\r\n"
 BODY = b'{"key":"YQ=="}'

@@ -1,9 +1,9 @@
 """Leases that are kept alive, asked about and end."""
 
-from harness.compare import ANYTHING
-from harness.requests import get, put
-from harness.steps import Grpc, GrpcRaw, grpc_frame, post
-from harness.streams import Talk
+from conformance.harness.compare import ANYTHING
+from conformance.harness.requests import get, put
+from conformance.harness.steps import Grpc, GrpcRaw, grpc_frame, post
+from conformance.harness.streams import Talk
 
 KEEP_ALIVE = "Lease/LeaseKeepAlive"
 

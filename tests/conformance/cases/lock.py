@@ -1,10 +1,10 @@
 """Lock: who holds it, who waits, and what becomes of those who leave."""
 
-from harness.compare import ANYTHING
-from harness.key_space import current_revision
-from harness.requests import compact, delete, get, put
-from harness.steps import Grpc, get as http_get, post
-from harness.streams import Talk
+from conformance.harness.compare import ANYTHING
+from conformance.harness.key_space import current_revision
+from conformance.harness.requests import compact, delete, get, put
+from conformance.harness.steps import Grpc, get as http_get, post
+from conformance.harness.streams import Talk
 
 LOCK, UNLOCK = "Lock/Lock", "Lock/Unlock"
 # For an expired deadline, etcd returns either of these codes.

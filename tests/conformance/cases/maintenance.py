@@ -1,8 +1,8 @@
 """Status, members, hashes and health: what operators and balancers ask."""
 
-from harness.compare import ANYTHING
-from harness.requests import put
-from harness.steps import Grpc, GrpcRaw
+from conformance.harness.compare import ANYTHING
+from conformance.harness.requests import put
+from conformance.harness.steps import Grpc, GrpcRaw
 
 HEALTH = "/grpc.health.v1.Health/"
 

@@ -2,7 +2,7 @@
 
 import re
 
-from harness.steps import request
+from conformance.harness.steps import request
 
 PATHS = (
     "/version",

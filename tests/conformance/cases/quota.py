@@ -1,7 +1,7 @@
 """A quota that is used up from the start."""
 
-from harness.requests import delete, get, op_get, op_put, put, txn
-from harness.steps import Grpc, get as http_get, post
+from conformance.harness.requests import delete, get, op_get, op_put, put, txn
+from conformance.harness.steps import Grpc, get as http_get, post
 
 FLAGS = ["--quota-backend-bytes=1"]
 

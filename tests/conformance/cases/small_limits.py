@@ -1,7 +1,7 @@
 """Flags that set limits: the size of a request, the operations of a transaction."""
 
-from harness.requests import get, get_all, op_get, op_put, op_txn, put, txn
-from harness.steps import GrpcRaw, post
+from conformance.harness.requests import get, get_all, op_get, op_put, op_txn, put, txn
+from conformance.harness.steps import GrpcRaw, post
 
 FLAGS = ["--max-request-bytes=2000", "--max-txn-ops=3"]
 MESSAGE_BYTES_MAX = 2000 + 512 * 1024

@@ -5,8 +5,8 @@ import dataclasses
 import hashlib
 import json
 
-from harness.requests import put
-from harness.steps import Grpc, messages, post, split_grpc_frames
+from conformance.harness.requests import put
+from conformance.harness.steps import Grpc, messages, post, split_grpc_frames
 
 CHUNK = 32 * 1024
 

@@ -1,8 +1,8 @@
 """Watch: what is created, told, cancelled and refused on one stream."""
 
-from harness.requests import compact, delete, get, put, txn, op_delete, op_put
-from harness.steps import Grpc, GrpcRaw, grpc_frame
-from harness.streams import Talk
+from conformance.harness.requests import compact, delete, get, op_delete, op_put, put, txn
+from conformance.harness.steps import Grpc, GrpcRaw, grpc_frame
+from conformance.harness.streams import Talk
 
 WATCH = "Watch/Watch"
 

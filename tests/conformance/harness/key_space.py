@@ -1,6 +1,6 @@
 """Compares all keys of both servers after a theme, at every revision that is still readable."""
 
-from harness.steps import Grpc
+from conformance.harness.steps import Grpc
 
 EVERYTHING = {"key": b"\0", "range_end": b"\0"}
 

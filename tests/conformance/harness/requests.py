@@ -1,6 +1,6 @@
 """Short forms of the requests that case files are made of."""
 
-from harness.steps import Grpc
+from conformance.harness.steps import Grpc
 
 ALL = {"key": b"\0", "range_end": b"\0"}
 

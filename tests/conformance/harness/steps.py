@@ -8,8 +8,9 @@ import json
 import struct
 from typing import Any, Callable
 
-from harness import http1, http2, messages
-from harness.normalise import normalise
+from conformance.harness import http1, http2
+from conformance.harness.normalise import normalise
+from support.clients import messages
 
 # The timeout of one step; a server that exceeds it is recorded as "timeout". It is long because a
 # lease's expiry or a member's removal may be slow on a busy machine.

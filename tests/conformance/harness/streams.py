@@ -8,9 +8,11 @@ import dataclasses
 import json
 from typing import Any, Callable
 
-from harness import http1, http2, messages
-from harness.normalise import normalise
-from harness.steps import SECONDS, grpc_response, grpc_frame, grpc_headers, split_grpc_frames
+from conformance.harness import http1, http2
+from conformance.harness.normalise import normalise
+from conformance.harness.steps import (SECONDS, grpc_frame, grpc_headers, grpc_response,
+                                       split_grpc_frames)
+from support.clients import messages
 
 QUIET_SECONDS = 0.3  # a server that sends nothing for this long counts as silent
 

@@ -4,7 +4,7 @@ import dataclasses
 import re
 from typing import Any
 
-from harness.steps import Grpc
+from conformance.harness.steps import Grpc
 
 TOKEN = re.compile(r"[a-zA-Z]{16}\.[0-9]+")
 

@@ -1,10 +1,10 @@
 """Short forms of requests to the v2 API."""
 
-import base64
 import dataclasses
 
-from harness import http1
-from harness.steps import SECONDS, Http, http_response, request
+from conformance.harness import http1
+from conformance.harness.steps import SECONDS, Http, http_response, request
+from support.encoding import basic
 
 FLAGS = ["--enable-v2=true"]
 FORM = "Content-Type: application/x-www-form-urlencoded"
@@ -58,7 +58,7 @@ class LongPoll:
 
 def login(name, password):
     """Returns the header that curl's -u sends."""
-    return "Authorization: Basic " + base64.b64encode(f"{name}:{password}".encode()).decode()
+    return "Authorization: " + basic(name, password)
 
 
 def page(method, path, body="", *headers, **options):

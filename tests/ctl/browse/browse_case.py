@@ -7,23 +7,14 @@ import pty
 import random
 import select
 import subprocess
-import sys
 import tempfile
 
-sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from shared_server import SharedServerCase, main, options  # noqa: E402,F401
+from support.cases.shared_server import SharedServerCase, options
+from support.ctl import CTL, run_ctl
+from support.encoding import b64, key_value
 
 WAIT_SECONDS = 120
 QUICK = ["--heartbeat-interval=10", "--election-timeout=100"]
-
-
-def encoded(text):
-    return base64.b64encode(text.encode() if isinstance(text, str) else text).decode()
-
-
-def bytes_of(member, name):
-    """Returns the member NAME or NAME_base64 of the commands' JSON."""
-    return member[name].encode() if name in member else base64.b64decode(member[name + "_base64"])
 
 
 class Terminal:
@@ -87,17 +78,16 @@ class BrowseCase(SharedServerCase):
     # ---- The store, through the JSON gateway
 
     def put(self, key, value="v", lease=0):
-        response = self.ask("kv/put", key=encoded(key), value=encoded(value), lease=lease)
-        return int(response["header"]["revision"])
+        return self.server.another_connection().put(key, value, lease=lease)
 
     def put_all(self, keys, value="v", batch=128):
-        puts = [{"request_put": {"key": encoded(key), "value": encoded(value)}} for key in keys]
+        puts = [{"request_put": key_value(key, value)} for key in keys]
         for at in range(0, len(puts), batch):
             self.ask("kv/txn", success=puts[at:at + batch])
         return self.revision()
 
     def delete(self, key):
-        return int(self.ask("kv/deleterange", key=encoded(key))["header"]["revision"])
+        return int(self.ask("kv/deleterange", key=b64(key))["header"]["revision"])
 
     def grant(self, seconds=3600):
         return int(self.ask("lease/grant", TTL=seconds)["ID"])
@@ -110,7 +100,7 @@ class BrowseCase(SharedServerCase):
 
     def stored(self, revision=0):
         """Returns {key: (value, lease)}."""
-        found = self.ask("kv/range", key=encoded("\0"), range_end=encoded("\0"), revision=revision)
+        found = self.ask("kv/range", key=b64("\0"), range_end=b64("\0"), revision=revision)
         return {base64.b64decode(kv["key"]): (base64.b64decode(kv.get("value", "")),
                                               int(kv.get("lease", 0)))
                 for kv in found.get("kvs", [])}
@@ -118,14 +108,12 @@ class BrowseCase(SharedServerCase):
     # ---- The commands
 
     def command(self, *words):
-        return [self.options.quoratectl, "--endpoints=" + self.endpoint, "--command-timeout=60s",
+        return [CTL, "--endpoints=" + self.endpoint, "--command-timeout=60s",
                 *map(str, words)]
 
     def run_ctl(self, *words, status=0):
-        done = subprocess.run(self.command(*words), stdin=subprocess.DEVNULL, capture_output=True,
-                              text=True, env=self.environment, timeout=WAIT_SECONDS, check=False)
-        self.assertEqual(done.returncode, status, f"{words}: {done.stderr}")
-        return done
+        return run_ctl(*self.command(*words)[1:], status=status, env=self.environment,
+                       timeout=WAIT_SECONDS)
 
     def lines(self, *words):
         done = self.run_ctl(*words)

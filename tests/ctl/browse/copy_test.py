@@ -1,14 +1,14 @@
-#!/usr/bin/python3 -B
 """cp and mv."""
 
-import contextlib
 import os
-import select
-import socket
 import subprocess
 import threading
 
-from browse_case import WAIT_SECONDS, BrowseCase, bytes_of, main
+from browse_case import WAIT_SECONDS, BrowseCase
+from support.cases.shared_server import main
+from support.ctl import endpoints
+from support.encoding import bytes_of
+from support.relay import Relay
 from support.waiting import wait_for
 
 VALUE = "the value"  # a command sends it only when it writes
@@ -22,19 +22,21 @@ def pairs(keys, lease=0):
     return {key.encode(): (VALUE.encode(), lease) for key in keys}
 
 
-def relay(listener, port, before_write):
-    """Passes one connection on. An OSError of before_write() closes it."""
-    with contextlib.suppress(OSError), listener.accept()[0] as client, \
-            socket.create_connection(("127.0.0.1", port)) as server:
-        for side in (client, server):
-            side.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        while True:
-            for side in select.select([client, server], [], [])[0]:
-                if not (chunk := side.recv(1 << 20)):
-                    return
-                if side is client and VALUE.encode() in chunk:
-                    before_write()
-                (server if side is client else client).sendall(chunk)
+class WriteRelay(Relay):
+    """An OSError of before_write() closes the connection."""
+
+    def __init__(self, port, before_write):
+        self.before_write, self.closed = before_write, threading.Event()
+        super().__init__(port)
+
+    def chunks_of(self, source):
+        try:
+            for chunk in super().chunks_of(source):
+                if self.is_client(source) and VALUE.encode() in chunk:
+                    self.before_write()
+                yield chunk
+        finally:
+            self.closed.set()
 
 
 class CopyCase(BrowseCase):
@@ -52,17 +54,15 @@ class CopyCase(BrowseCase):
             if actions and (not in_steps or "in steps" in errors()) and when():
                 actions.pop()(process)
 
-        with socket.create_server(("127.0.0.1", 0)) as listener, open(path, "wb") as file:
-            thread = threading.Thread(target=relay, daemon=True,
-                                      args=(listener, self.server.client_port, before_write))
-            thread.start()
+        relay = WriteRelay(self.server.port, before_write)
+        with open(path, "wb") as file:
             command = self.command(*words)
-            command[1] = f"--endpoints=127.0.0.1:{listener.getsockname()[1]}"
+            command[1] = endpoints(relay)
             process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=file, text=True,
                                        env=self.environment)
             started.set()
             output = process.communicate(timeout=WAIT_SECONDS)[0]
-            thread.join(WAIT_SECONDS)
+            relay.closed.wait(WAIT_SECONDS)
         self.assertEqual(actions, [], errors())
         return process.returncode, output + errors()
 

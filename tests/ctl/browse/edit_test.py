@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """edit saves what the user has meant, and loses neither the user's text nor another's change. No
 command lets a key or a value control the terminal. All of them work with TLS and a login."""
 
@@ -9,8 +8,10 @@ import shlex
 import ssl
 import tempfile
 
-from browse_case import BrowseCase, bytes_of, main
+from browse_case import BrowseCase
+from support.cases.shared_server import main
 from support.certificates import make_certificates
+from support.encoding import bytes_of
 
 BOM = b"\xef\xbb\xbf"
 

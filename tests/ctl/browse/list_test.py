@@ -1,11 +1,12 @@
-#!/usr/bin/python3 -B
 """ls and tree show each key and folder once, at one revision, and skip what they do not show."""
 
 import http.client
 import re
 import subprocess
 
-from browse_case import WAIT_SECONDS, BrowseCase, bytes_of, main
+from browse_case import WAIT_SECONDS, BrowseCase
+from support.cases.shared_server import main
+from support.encoding import bytes_of
 
 KEYS = ["/registry/pods/a", "/x", "app", "app-old/port", "app/db/host", "app/db/port", "app/name",
         "app/web/port", "apple"]

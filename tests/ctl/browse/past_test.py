@@ -1,9 +1,10 @@
-#!/usr/bin/python3 -B
 """history and diff show what has happened, and undo takes it back without losing other changes."""
 
 import os
 
-from browse_case import BrowseCase, bytes_of, main
+from browse_case import BrowseCase
+from support.cases.shared_server import main
+from support.encoding import bytes_of
 
 
 class History(BrowseCase):

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """get, del and watch with --pattern, and get and del with --must-exist."""
 
 import base64
@@ -6,7 +5,9 @@ import json
 import os
 import subprocess
 
-from browse_case import WAIT_SECONDS, BrowseCase, bytes_of, main
+from browse_case import WAIT_SECONDS, BrowseCase
+from support.cases.shared_server import main
+from support.encoding import bytes_of
 from support.waiting import wait_for
 
 KEYS = [b"app/*", b"app/db/", b"app/db/host", b"app/db/port", b"app/name", b"app/web/port",

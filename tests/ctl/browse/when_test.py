@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """log lists the changes with their times, and the commands take a time for a revision."""
 
 import datetime
@@ -7,7 +6,8 @@ import subprocess
 import tempfile
 import time
 
-from browse_case import BrowseCase, main
+from browse_case import BrowseCase
+from support.cases.shared_server import main
 from support.waiting import wait_for
 
 

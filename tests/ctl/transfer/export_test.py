@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """export and import keep every byte, read files as people save them, and can be run again."""
 
 import gzip
@@ -14,7 +13,10 @@ import unittest
 
 import yaml
 
-from store_case import WAIT_SECONDS, StoreCase, as_saved, b64, main, member, options
+from store_case import WAIT_SECONDS, StoreCase, as_saved
+from support.cases.shared_server import main, options
+from support.encoding import b64, bytes_of
+from support.namespaces import unshare
 
 TRAPS = [
     "", " ", "no", "No", "y", "ON", "null", "NULL", "~", "true", "007", "0x1f", "1e3", "e3",
@@ -117,7 +119,7 @@ class ExportTest(StoreCase):
                 self.ctl("export", "", "keys." + name)
                 text = self.read("keys." + name).decode()
                 self.assertTrue(text.replace("\n", "").isprintable())
-                self.assertEqual([(member(r, "key"), member(r, "value")) for r in parse(text)],
+                self.assertEqual([(bytes_of(r, "key"), bytes_of(r, "value")) for r in parse(text)],
                                  sorted(pairs.items()))
                 self.assertEqual(self.ctl("export", "--format", name), text)
                 self.clear()
@@ -288,7 +290,7 @@ class ExportTest(StoreCase):
         first = self.read_line(export)  # the first page is larger than the pipe
         self.store({b"199": b"new", b"200": b"new"})
         lines = [first, *export.communicate(timeout=WAIT_SECONDS)[0].splitlines()]
-        self.assertEqual({member(r, "key"): member(r, "value") for r in map(json.loads, lines)},
+        self.assertEqual({bytes_of(r, "key"): bytes_of(r, "value") for r in map(json.loads, lines)},
                          pairs)
         self.assertEqual(self.ctl("export", "2", f"--rev={revision}"), "")
         # Pages shrink to the size that the client accepts.
@@ -474,7 +476,7 @@ class ReplacedFileTest(StoreCase):
             self.check_export_under("env")
 
     def test_a_mounted_file_is_overwritten(self):
-        self.check_export_under("unshare", "-m", "sh", "-c", 'mount --bind f.env f.env && "$@"', "")
+        self.check_export_under(*unshare("--mount", script='mount --bind f.env f.env && "$@"'))
 
     def test_a_writer_that_cannot_set_the_owner_overwrites(self):
         self.check_export_under("setpriv", "--bounding-set=-chown", "--inh-caps=-chown")
@@ -499,7 +501,7 @@ class SmallLimitsTest(StoreCase):
     def test_batches_shrink_to_the_limits_and_leave_no_unused_lease(self):
         records = [{"key": f"{i:02}", "value": "v" * (i * 70), "ttl": "1h"} for i in range(40)]
         self.ctl("import", stdin=json.dumps(records).encode())
-        self.assertEqual(self.pairs(), {member(r, "key"): member(r, "value") for r in records})
+        self.assertEqual(self.pairs(), {bytes_of(r, "key"): bytes_of(r, "value") for r in records})
         self.assertEqual({kv["lease"] for kv in self.kvs().values()}, set(self.leases()))
         self.assertEqual(self.granted_ttl(b"39"), 3600)
         self.assertIn("line 2: ", self.refused(3, "import", stdin=b"a: 1\nb: " + b"v" * 3000))

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """import reads the files of other programs as they are, and no input can fill the memory."""
 
 import gzip
@@ -11,7 +10,9 @@ import urllib.request
 
 import yaml
 
-from store_case import StoreCase, as_saved, b64, main, options
+from store_case import StoreCase, as_saved
+from support.cases.shared_server import main, options
+from support.encoding import b64
 
 # "app/name" and "blue" are valid base64 themselves.
 PAIRS = {b"app/": b"", b"app/name": b"blue", b"app/text": "größe\n\n".encode(), b"app/z": b"\xff\0"}

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """put --ttl, put --file, del --dry-run, txn --file, watch -w ndjson and watch --resume."""
 
 import json
@@ -10,7 +9,9 @@ import signal
 import socket
 import subprocess
 
-from store_case import WAIT_SECONDS, StoreCase, as_saved, b64, main
+from store_case import WAIT_SECONDS, StoreCase, as_saved
+from support.cases.shared_server import main
+from support.encoding import b64
 
 RESUME = ("watch", "app/", "--prefix", "-w=ndjson", "--resume=position")
 

@@ -4,22 +4,11 @@ import base64
 import os
 import select
 import subprocess
-import sys
 
-sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from shared_server import SharedServerCase, main, options  # noqa: E402,F401
-from support.waiting import WAIT_SECONDS, wait_for  # noqa: E402
-
-
-def b64(data):
-    return base64.b64encode(data).decode()
-
-
-def member(record, name):
-    """The bytes of a key or a value in a record of export or watch."""
-    if name in record:
-        return record[name].encode()
-    return base64.b64decode(record[name + "_base64"], validate=True)
+from support.cases.shared_server import SharedServerCase
+from support.ctl import CTL, run_ctl
+from support.encoding import key_value
+from support.waiting import WAIT_SECONDS, wait_for
 
 
 class StoreCase(SharedServerCase):
@@ -41,8 +30,7 @@ class StoreCase(SharedServerCase):
 
     def store(self, pairs, **more):
         """Writes up to 128 pairs in each revision. Returns the last revision."""
-        puts = [{"request_put": {"key": b64(key), "value": b64(value), **more}}
-                for key, value in pairs.items()]
+        puts = [{"request_put": key_value(key, value, **more)} for key, value in pairs.items()]
         for start in range(0, len(puts), 128):
             done = self.ask("kv/txn", success=puts[start:start + 128])
         return int(done["header"]["revision"])
@@ -63,12 +51,12 @@ class StoreCase(SharedServerCase):
     # ---- The command line
 
     def command(self, *words):
-        return [options.quoratectl, f"--endpoints=127.0.0.1:{self.server.client_port}",
+        return [CTL, f"--endpoints=127.0.0.1:{self.server.client_port}",
                 "--command-timeout=60s", "--dial-timeout=60s", *words]
 
     def run_ctl(self, *words, stdin=b"", **more):
-        return subprocess.run(self.command(*words), input=stdin, capture_output=True, check=False,
-                              cwd=self.directory, timeout=WAIT_SECONDS, **more)
+        return run_ctl(*self.command(*words)[1:], input=stdin, text=False, cwd=self.directory,
+                       timeout=WAIT_SECONDS, **more)
 
     def ctl(self, *words, **more):
         done = self.run_ctl(*words, **more)

@@ -3,12 +3,12 @@
 import abc
 import contextlib
 import random
-import subprocess
 from pathlib import Path
 
 from ledger import Ledger
 from members import GuestMember, HostMember
 from rig import Rig
+from support.ctl import run_ctl
 from support.waiting import Wrong
 from trigger import Steps
 
@@ -51,11 +51,10 @@ class Scenario(abc.ABC):
         return member
 
     def host_ctl(self, *words: str | Path) -> str:
-        done = subprocess.run([self.rig.programs.ctl, *words], capture_output=True, text=True,
-                              timeout=120, check=False)
+        done = run_ctl(*words, program=self.rig.programs.ctl, timeout=120)
         if done.returncode != 0:
             raise Wrong(f"quoratectl {' '.join(map(str, words))}: {done.stdout}{done.stderr}")
-        return done.stdout
+        return str(done.stdout)
 
     def choose_wal_dir(self) -> list[str]:
         """Returns the flags that put the WAL on the other disk, or none, and gives them to the

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""The file of the audit log: logrotate's recipes, SIGHUP, and a full or stalled output.
-
-    audit_file_test.py --server PROGRAM
-"""
+"""The file of the audit log: logrotate's recipes, SIGHUP, and a full or stalled output."""
 
 import contextlib
 import os
@@ -13,10 +9,11 @@ import signal
 import subprocess
 import threading
 
-from audit_case import AuditCase, lines_in, parsed
-from member import text, wait_for
-from member_case import MemberCase, main
-from plain_client import metric
+from support.cases.audit_case import AuditCase, lines_in, parsed
+from support.cases.member_case import MemberCase, main
+from support.clients.plain_client import metric
+from support.encoding import b64
+from support.waiting import wait_for
 
 LOST = "quorate_audit_lines_lost_total"
 LOGROTATE = shutil.which("logrotate", path=os.environ["PATH"] + ":/usr/sbin")
@@ -31,7 +28,7 @@ def count_lost(lines):
 
 
 def put_many(member, keys):
-    member.ask("kv/txn", {"success": [{"request_put": {"key": text(key)}} for key in keys]})
+    member.ask("kv/txn", {"success": [{"request_put": {"key": b64(key)}} for key in keys]})
 
 
 @contextlib.contextmanager

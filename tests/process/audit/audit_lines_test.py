@@ -1,27 +1,23 @@
-#!/usr/bin/python3 -B
-"""The lines of the audit log for each way in.
+"""The lines of the audit log for each way in."""
 
-    audit_lines_test.py --server PROGRAM
-"""
-
-import base64
 import contextlib
 import datetime
 import json
 import pathlib
 
-from access_client import V2_ROOT, V3_ROOT, basic, enable_v2, enable_v3, must, send, token
-from audit_case import AuditCase, lines_in
-from cluster_member import change_members
-from grpc_calls import Client, failure_of, learn_messages
-from member import WAIT_SECONDS, free_port, text, wait_for
-from member_case import main
-from plain_client import curl, metric, path_of, put, request
+from support.cases.audit_case import AuditCase, lines_in
+from support.cases.member_case import main
 from support.certificates import issue, make_ca
+from support.clients.access_client import V2_ROOT, V3_ROOT, enable_v2, enable_v3, must, send, token
+from support.clients.grpc_calls import Client, failure_of, learn_messages
+from support.clients.plain_client import curl, metric, path_of, put, request
+from support.clients.v2_client import ask, begin
 from support.cluster import lead, leader_of
+from support.cluster_member import change_members
+from support.encoding import b64, basic, key_value
+from support.ports import free_port
 from support.program import skip
-from support.waiting import paused
-from v2_client import ask, begin
+from support.waiting import WAIT_SECONDS, paused, wait_for
 
 try:
     import websocket
@@ -32,7 +28,7 @@ SECRET = "s3cr3t-value"
 
 
 def put_op(key):
-    return {"request_put": {"key": text(key), "value": text(SECRET)}}
+    return {"request_put": key_value(key, SECRET)}
 
 
 def call(member, path, body, login=None):
@@ -48,7 +44,7 @@ class LinesCase(AuditCase):
         written = pathlib.Path(member.audit.path).read_text()
         for secret in (SECRET, *secrets):
             self.assertNotIn(secret, written)
-            self.assertNotIn(text(secret).rstrip("="), written)
+            self.assertNotIn(b64(secret).rstrip("="), written)
 
 
 class KeysTest(LinesCase):
@@ -92,7 +88,7 @@ class KeysTest(LinesCase):
         member.audit.take()
         for _ in range(2):
             request(member, "DELETE", "/kv/app/?prefix")
-        call(member, "kv/put", {"key": text("a"), "lease": 255})
+        call(member, "kv/put", {"key": b64("a"), "lease": 255})
         folder = {"operation": "delete", "key": "app/", "range_end": "app0", "result": "ok"}
         self.assert_lines(
             member, folder | {"deleted": 2, "revision": 4},
@@ -102,12 +98,12 @@ class KeysTest(LinesCase):
 
     def test_a_transaction_has_a_line_for_each_write_that_it_carries_out(self):
         member = self.single()
-        fails = [{"key": text("a"), "target": "VALUE", "value": text(SECRET)}]
+        fails = [{"key": b64("a"), "target": "VALUE", "value": b64(SECRET)}]
         inner = {"compare": fails, "success": [put_op("never")], "failure": [
             {"request_txn": {"success": [put_op("deep")]}},
-            {"request_delete_range": {"key": text("gone")}}]}
+            {"request_delete_range": {"key": b64("gone")}}]}
         call(member, "kv/txn", {"success": [put_op("top"), {"request_txn": inner},
-                                            {"request_range": {"key": text("read")}}],
+                                            {"request_range": {"key": b64("read")}}],
                                 "failure": [put_op("other")]})
         call(member, "kv/txn", {"compare": fails, "success": [put_op("lost")]})
         done = {"within": "txn", "result": "ok"}
@@ -127,7 +123,7 @@ class KeysTest(LinesCase):
         member.put("x" + "é" * 100_000, "1")
         self.assert_lines(
             member, *({"key": key, "key_base64": None} for key in texts),
-            {"key": "a\ufffd\ufffd", "key_base64": base64.b64encode(b"a\xff\xc3").decode()},
+            {"key": "a\ufffd\ufffd", "key_base64": b64(b"a\xff\xc3")},
             {"key": "x" + "é" * 2047, "key_bytes": 200_001, "key_base64": None})
         written = pathlib.Path(member.audit.path).read_bytes().decode()
         self.assertTrue(written.replace("\n", "").isprintable())
@@ -138,7 +134,7 @@ class KeysTest(LinesCase):
             def has_keys():
                 call(member, "lease/grant", {"ID": lease, "TTL": ttl})
                 return "error" not in call(member, "kv/txn", {"success": [
-                    {"request_put": {"key": text(f"{lease}{name}"), "lease": lease}}
+                    {"request_put": {"key": b64(f"{lease}{name}"), "lease": lease}}
                     for name in "ab"]})
             wait_for("the lease has its keys before it expires", has_keys)
         call(member, "lease/revoke", {"ID": 1})
@@ -154,17 +150,17 @@ class KeysTest(LinesCase):
         for lease in (1, 2):
             call(member, "lease/grant", {"ID": lease, "TTL": 600})
         member.audit.take()
-        key = call(member, "lock/lock", {"name": text("l"), "lease": 1})["key"]
+        key = call(member, "lock/lock", {"name": b64("l"), "lease": 1})["key"]
         with contextlib.closing(member.new_connection()) as waiting:
-            waiting.request("POST", "/v3/lock/lock", json.dumps({"name": text("l"), "lease": 2}))
+            waiting.request("POST", "/v3/lock/lock", json.dumps({"name": b64("l"), "lease": 2}))
             member.audit.wait_for(operation="put", key="l/2")
         member.audit.wait_for(operation="delete", key="l/2")
         call(member, "lock/unlock", {"key": key})
         leader = call(member, "election/campaign",
-                      {"name": text("e"), "lease": 1, "value": text(SECRET)})["leader"]
-        call(member, "election/proclaim", {"leader": leader, "value": text(SECRET)})
+                      {"name": b64("e"), "lease": 1, "value": b64(SECRET)})["leader"]
+        call(member, "election/proclaim", {"leader": leader, "value": b64(SECRET)})
         call(member, "election/resign", {"leader": leader})
-        call(member, "election/proclaim", {"leader": leader, "value": text(SECRET)})
+        call(member, "election/proclaim", {"leader": leader, "value": b64(SECRET)})
         self.assert_lines(
             member, {"operation": "put", "within": "lock", "key": "l/1", "revision": 2},
             {"operation": "lock", "name": "l", "result": "ok"},
@@ -182,9 +178,9 @@ class KeysTest(LinesCase):
     def test_reads_have_lines_only_with_the_flag(self):
         def read(member):
             member.get("a")
-            call(member, "kv/txn", {"compare": [{"key": text("b")}],
-                                    "success": [{"request_range": {"key": text("c")}}]})
-            call(member, "watch", {"create_request": {"key": text("d")}})
+            call(member, "kv/txn", {"compare": [{"key": b64("b")}],
+                                    "success": [{"request_range": {"key": b64("c")}}]})
+            call(member, "watch", {"create_request": {"key": b64("d")}})
             send(member.port, "GET", "/v2/keys/")
             return member
 
@@ -224,7 +220,7 @@ class AccessTest(LinesCase):
         enable_v3(member)
         ann = token(member, "ann", "pw")
         member.audit.take()
-        key = {"key": text("x")}
+        key = {"key": b64("x")}
         call(member, "auth/authenticate", {"name": "ann", "password": SECRET})
         request(member, "GET", "/kv/a", authorization=basic("ann", SECRET))
         call(member, "kv/range", key, ann)
@@ -233,8 +229,8 @@ class AccessTest(LinesCase):
         call(member, "kv/txn", {"compare": [key], "success": [put_op("a")]}, ann)
         call(member, "watch", {"create_request": key}, ann)
         request(member, "GET", "/kv/x?watch", authorization=ann)
-        send(member.port, "POST", "/v3/election/observe", {"name": text("x")}, ann)
-        call(member, "lock/lock", {"name": text("x")})
+        send(member.port, "POST", "/v3/election/observe", {"name": b64("x")}, ann)
+        call(member, "lock/lock", {"name": b64("x")})
         call(member, "maintenance/snapshot", {}, ann)
         request(member, "PUT", "/kv/a", "1", origin="http://other.example")
         request(member, "POST", "/v3/kv/put", "{}", host="other.example")
@@ -267,7 +263,7 @@ class AccessTest(LinesCase):
             request(member, method, f"/kv/{path}", authorization=ann)
         request(member, "PUT", "/kv/a", "1", authorization=ann, if_match='"2"')
         request(member, "PUT", "/kv/a", "1", authorization=ann, origin="http://other.example")
-        call(member, "kv/range", {"key": text("a")}, ann)
+        call(member, "kv/range", {"key": b64("a")}, ann)
         call(member, "auth/user/list", {}, ann)
         call(member, "maintenance/snapshot", {}, ann)
         self.assert_lines(member, *(
@@ -451,7 +447,7 @@ class ClusterTest(LinesCase):
                 leader.audit.wait_for(key=key, result="unknown")
         del calls
         wait_for("a write succeeds", lambda: "error" not in call(
-            leader, "kv/put", {"key": text("after")}))
+            leader, "kv/put", {"key": b64("after")}))
         lines = [line for line in leader.audit.take() if line["result"] == "ok"]
         # A leader that steps down early leaves some of the writes out of its log.
         revisions = [line["revision"] for line in lines if "revision" in line]

@@ -1,18 +1,15 @@
-#!/usr/bin/python3 -B
 """Every route of the table in docs/security.md, and every gRPC method, has a line in the audit log.
-
-    audit_routes_test.py --server PROGRAM
 """
 
 import contextlib
 import importlib
 import re
 
-from access_client import send
-from access_table import read_table, requests_by_path
-from audit_case import AuditCase
-from grpc_calls import Client, learn_messages
-from member_case import main
+from support.access_table import read_table, requests_by_path
+from support.cases.audit_case import AuditCase
+from support.cases.member_case import main
+from support.clients.access_client import send
+from support.clients.grpc_calls import Client, learn_messages
 
 # These show neither keys nor users, and monitors ask for them all the time.
 WITHOUT_LINE = {"/health", "/livez", "/readyz", "/metrics", "/version", "/debug/vars", "/ui/"}

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""The server and `snapshot status` notice what others do to the files of a backup directory.
-
-    archive_files_test.py --server PROGRAM --ctl PROGRAM
-"""
+"""The server and `snapshot status` notice what others do to the files of a backup directory."""
 
 import glob
 import os
@@ -11,10 +7,11 @@ import shutil
 import signal
 import subprocess
 
-from archive_test import ArchiveCase, ctl, main_in_namespace
-from member import wait_for
-from member_case import lines_of, stop
-from support.program import is_in_namespaces
+from archive_test import ArchiveCase, main_in_namespace
+from support.cases.member_case import lines_of, stop
+from support.ctl import endpoints, run_ctl
+from support.namespaces import is_in_namespaces
+from support.waiting import wait_for
 
 
 class FilesCase(ArchiveCase):
@@ -45,7 +42,7 @@ class ChangedDirectoryTest(FilesCase):
         subprocess.run(["umount", "--lazy", self.folder], check=True)
 
     def status(self, live):
-        return ctl(f"--endpoints={live.url}", "status", "--command-timeout=60s")
+        return run_ctl(endpoints(live), "status", "--command-timeout=60s")
 
     def recovers_from(self, change, live):
         """The server counts the change, and its backups then lead to the present again."""
@@ -147,7 +144,7 @@ class ChangedDirectoryTest(FilesCase):
 
 class CopyTest(FilesCase):
     def check(self, status):
-        done = ctl("snapshot", "status", self.folder)
+        done = run_ctl("snapshot", "status", self.folder)
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout + done.stderr
 

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""--backup-continuous loses seconds at most, and a restore can stop at any revision or time.
-
-    archive_test.py --server PROGRAM --ctl PROGRAM
-"""
+"""--backup-continuous loses seconds at most, and a restore can stop at any revision or time."""
 
 import contextlib
 import datetime
@@ -18,18 +14,15 @@ import threading
 import urllib.error
 import urllib.request
 
-from cluster_member import leader_of
-from member import Wrong, text, wait_for
-from member_case import MemberCase, lines_of, main, stop
-from support.program import enter_namespaces, is_in_namespaces, take_program
+from support.cases.member_case import MemberCase, lines_of, main, stop
+from support.cluster import leader_of
+from support.ctl import endpoints, run_ctl
+from support.encoding import b64
+from support.namespaces import enter_namespaces, is_in_namespaces
 from support.seed import announced_seed
+from support.waiting import Wrong, wait_for
 
-CTL = take_program("--ctl")
 KILLS = int(os.environ.get("KILLS", "5"))
-
-
-def ctl(*words):
-    return subprocess.run([CTL, *words], capture_output=True, text=True, check=False)
 
 
 def v2(member, method, key, body=None):
@@ -65,7 +58,7 @@ class ArchiveCase(MemberCase):
 
     def spans(self, name="a"):
         """Of the newest history of that member."""
-        listed = ctl("snapshot", "ls", self.folder, "-w", "json")
+        listed = run_ctl("snapshot", "ls", self.folder, "-w", "json")
         self.assertEqual(listed.returncode, 0, listed.stderr)
         return [each for each in json.loads(listed.stdout)["histories"]
                 if each["member"] == name][-1]["spans"]
@@ -78,9 +71,10 @@ class ArchiveCase(MemberCase):
         self.restores += 1
         member = self.member(f"restored{self.restores}")
         member.forms([member])
-        done = ctl("snapshot", "restore", self.folder, f"--data-dir={member.directory}",
-                   f"--name={member.name}", f"--initial-cluster={member.name}={member.peer_url}",
-                   f"--initial-advertise-peer-urls={member.peer_url}", *flags)
+        done = run_ctl("snapshot", "restore", self.folder, f"--data-dir={member.directory}",
+                       f"--name={member.name}",
+                       f"--initial-cluster={member.name}={member.peer_url}",
+                       f"--initial-advertise-peer-urls={member.peer_url}", *flags)
         return member, done
 
     def restored(self, *flags):
@@ -102,7 +96,7 @@ class PointInTimeTest(ArchiveCase):
         live.ask("lease/grant", {"ID": 7, "TTL": 3600})
         live.ask("auth/user/add", {"name": "ann", "password": "secret"})
         v2(live, "PUT", "app/colour", "value=blue")
-        revision = int(live.ask("kv/put", {"key": text("k"), "lease": 7})["header"]["revision"])
+        revision = live.put("k", lease=7)
         self.await_archived(revision)
         moment = now()
         expected = hash_of(live, revision)
@@ -121,7 +115,7 @@ class PointInTimeTest(ArchiveCase):
             self.assertEqual(int(then.status()["header"]["revision"]), revision)
             self.assertEqual(hash_of(then, revision), expected)
             self.assertEqual(then.ask("lease/timetolive", {"ID": 7, "keys": True})["keys"],
-                             [text("k")])
+                             [b64("k")])
             self.assertEqual(then.ask("auth/user/list", {})["users"], ["ann"])
             self.assertEqual(v2(then, "GET", "app/colour"), "blue")
         end = self.restored()
@@ -141,11 +135,12 @@ class PointInTimeTest(ArchiveCase):
         last = live.put("colour", "blue")
         self.await_archived(last)
         stop(live)
-        listed = ctl("snapshot", "ls", self.folder).stdout
+        listed = run_ctl("snapshot", "ls", self.folder).stdout
         begin, end = re.search(r"^ +(\S+ \S+ \S+) to (\S+ \S+ \S+) +revisions", listed,
                                re.MULTILINE).groups()
         for moment, least in ((begin, 1), (end, last)):
-            done = ctl("snapshot", "restore", self.folder, "--dry-run", "-w=json", "--time", moment)
+            done = run_ctl("snapshot", "restore", self.folder, "--dry-run", "-w=json", "--time",
+                           moment)
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertGreaterEqual(json.loads(done.stdout)["revision"], least)
 
@@ -181,12 +176,12 @@ class PointInTimeTest(ArchiveCase):
         live.await_line("made a backup", live.log().count("made a backup") + 2)
         self.await_archived(live.put("later", "too"))
         stop(live)
-        self.assertEqual(ctl("snapshot", "status", self.folder).returncode, 0)
+        self.assertEqual(run_ctl("snapshot", "status", self.folder).returncode, 0)
         *_, older, newest = sorted(glob.glob(f"{self.folder}/*.db"))
         with open(newest, "r+b") as file:
             file.seek(file.read().index(b"blueblue"))
             file.write(b"red!")
-        self.assertIn(newest, ctl("snapshot", "status", self.folder).stderr)
+        self.assertIn(newest, run_ctl("snapshot", "status", self.folder).stderr)
         os.truncate(older, 4000)
         self.assertEqual(self.restored().get("colour"), "blue" * 5000)
 
@@ -237,7 +232,7 @@ class PointInTimeTest(ArchiveCase):
         live.start("--backup-continuous=false")
         missed = live.put("colour", "blue")
         live.put("colour", "green")
-        ctl(f"--endpoints={live.url}", "snapshot", "save", self.path("written.db"))
+        run_ctl(endpoints(live), "snapshot", "save", self.path("written.db"))
         stop(live)
         live.start()
         live.await_line("made a backup", 2)
@@ -275,10 +270,10 @@ class KillTest(ArchiveCase):
             with contextlib.suppress(OSError, Wrong, http.client.HTTPException):
                 member = rng.choice(members).another_connection()
                 for _ in range(20):
-                    key, lease = text(f"k{rng.randrange(50)}"), rng.randrange(1, 1 << 60)
-                    member.ask("kv/put", {"key": key, "value": text(str(lease))})
+                    key, lease = b64(f"k{rng.randrange(50)}"), rng.randrange(1, 1 << 60)
+                    member.ask("kv/put", {"key": key, "value": b64(str(lease))})
                     self.writes += 1
-                member.ask("kv/deleterange", {"key": text("k1"), "range_end": text("k2")})
+                member.ask("kv/deleterange", {"key": b64("k1"), "range_end": b64("k2")})
                 member.ask("lease/grant", {"ID": lease, "TTL": 3600})
                 member.ask("kv/put", {"key": key, "lease": lease})
                 if lease % 2:

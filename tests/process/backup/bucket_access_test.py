@@ -1,12 +1,8 @@
-#!/usr/bin/python3 -B
 """A store behind a proxy, temporary credentials, server-side encryption, locks and versioning.
-
-    bucket_access_test.py --server PROGRAM --ctl PROGRAM
 
 The test has its own network namespace, so nothing in it can reach another machine.
 """
 
-import base64
 import contextlib
 import datetime
 import http.client
@@ -21,11 +17,11 @@ import sys
 import threading
 import urllib.parse
 
-import own_names
-from bucket_case import BucketCase, main, revision_of
-from member import wait_for
-from object_store import KEY_ID, KIND, KMS_KEY, SECRET
-from support import certificates
+from support import certificates, own_names
+from support.cases.bucket_case import BucketCase, main, revision_of
+from support.encoding import b64
+from support.object_store import KEY_ID, KIND, KMS_KEY, SECRET
+from support.waiting import wait_for
 
 WARNING = "failed to remove old backups"
 
@@ -76,7 +72,7 @@ class ForwardProxy(Handler):
 
     def is_allowed(self):
         self.server.seen.append(f"{self.command} {self.path}")
-        login = base64.b64encode(b"u:p@ss").decode()
+        login = b64(b"u:p@ss")
         return self.headers["proxy-authorization"] == f"Basic {login}"
 
     def do_CONNECT(self):

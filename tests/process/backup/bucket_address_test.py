@@ -1,16 +1,11 @@
-#!/usr/bin/python3 -B
-"""A store is reached over TLS, with the bucket in the path or in the name of the host.
-
-    bucket_address_test.py --server PROGRAM --ctl PROGRAM
-"""
+"""A store is reached over TLS, with the bucket in the path or in the name of the host."""
 
 import os
 import ssl
 import sys
 
-import own_names
-from bucket_case import BucketCase, main
-from support import certificates
+from support import certificates, own_names
+from support.cases.bucket_case import BucketCase, main
 
 HOSTS = ("store.test", f"bucket{os.getpid()}-0.store.test")
 

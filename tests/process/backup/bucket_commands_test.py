@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""The snapshot commands take URLs, and agree with the programs age and zstd.
-
-    bucket_commands_test.py --server PROGRAM --ctl PROGRAM
-"""
+"""The snapshot commands take URLs, and agree with the programs age and zstd."""
 
 import concurrent.futures
 import os
@@ -11,9 +7,10 @@ import signal
 import subprocess
 import threading
 
-from bucket_case import CTL, BucketCase, main, run
-from member import WAIT_SECONDS, wait_for
-from object_store import KEY_ID, SECRET
+from support.cases.bucket_case import BucketCase, main, run
+from support.ctl import CTL
+from support.object_store import KEY_ID, SECRET
+from support.waiting import WAIT_SECONDS, wait_for
 
 
 class CommandsTest(BucketCase):

@@ -1,17 +1,14 @@
-#!/usr/bin/python3 -B
 """Backups leave the disk of the data directory to the clients. The disk is a small tmpfs in a
-private mount namespace.
-
-    bucket_disk_test.py --server PROGRAM --ctl PROGRAM
-"""
+private mount namespace."""
 
 import os
 import pathlib
 import subprocess
 
-from bucket_case import BucketCase, hash_of, main
-from member import wait_for
-from support.program import enter_namespaces, skip
+from support.cases.bucket_case import BucketCase, hash_of, main
+from support.namespaces import enter_namespaces
+from support.program import skip
+from support.waiting import wait_for
 
 DISK_BYTES = 400 << 20
 RESERVE_BYTES = DISK_BYTES // 4

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""All machines are lost, and one command brings the store back from a bucket.
-
-    bucket_loss_test.py --server PROGRAM --ctl PROGRAM
-"""
+"""All machines are lost, and one command brings the store back from a bucket."""
 
 import contextlib
 import http.client
@@ -14,10 +10,11 @@ import shutil
 import subprocess
 import threading
 
-from bucket_case import CTL, BucketCase, hash_of, main, revision_of
-from member import Wrong, wait_for
+from support.cases.bucket_case import BucketCase, hash_of, main, revision_of
 from support.cluster import leader_of
+from support.ctl import CTL
 from support.seed import announced_seed
+from support.waiting import Wrong, wait_for
 
 ROUNDS = int(os.environ.get("ROUNDS", "1"))
 PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs" / "backup.md"

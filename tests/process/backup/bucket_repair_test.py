@@ -1,19 +1,16 @@
-#!/usr/bin/python3 -B
-"""The uploader notices what others do to its bucket and its spool, and catches up.
-
-    bucket_repair_test.py --server PROGRAM --ctl PROGRAM
-"""
+"""The uploader notices what others do to its bucket and its spool, and catches up."""
 
 import pathlib
 import shutil
 import threading
 import time
 
-from bucket_case import BucketCase, ctl, hash_of, main
-from member import text, wait_for
-from plain_client import request
-from slow_disk import delayed_syncs, is_strace_allowed
+from support.cases.bucket_case import BucketCase, hash_of, main
+from support.clients.plain_client import request
 from support.cluster import form, leader_of, start_all
+from support.ctl import run_ctl
+from support.slow_disk import delayed_syncs, is_strace_allowed
+from support.waiting import wait_for
 
 AGE = "quorate_backup_bucket_age_seconds"
 DROPPED = "quorate_backup_encryption_dropped"
@@ -121,7 +118,7 @@ class RepairTest(BucketCase):
                     request(member, "GET", "/v2/keys/old").status)
 
         leader.ask("lease/grant", {"ID": 7, "TTL": 3600})
-        leader.ask("kv/put", {"key": text("leased"), "value": text("yes"), "lease": 7})
+        leader.put("leased", "yes", lease=7)
         states = {}
         for write in (lambda: follower.put("colour", "green"),
                       lambda: request(follower, "PUT", "/v2/keys/old?value=1"),
@@ -179,7 +176,7 @@ class RepairTest(BucketCase):
         for flags, warns in (((), 1), (self.flags, 0)):
             plain.stop()
             await_safe(plain.start(*flags))
-            done = ctl("status", f"--endpoints={plain.url}", "--command-timeout=30s")
+            done = run_ctl("status", f"--endpoints={plain.url}", "--command-timeout=30s")
             self.assertEqual((done.returncode, done.stdout.count("--backup-recipients"),
                               plain.metric(DROPPED)), (warns,) * 3, done.stdout)
 

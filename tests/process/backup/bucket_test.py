@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""The server sends its backups to --backup-url.
-
-    bucket_test.py --server PROGRAM --ctl PROGRAM [Uploads | Keeping | Faults]
-"""
+"""The server sends its backups to --backup-url."""
 
 import datetime
 import json
@@ -14,10 +10,11 @@ import time
 import urllib.parse
 import urllib.request
 
-from bucket_case import CTL, BucketCase, ctl, hash_of, main, revision_of, run
-from member import wait_for
-from object_store import KEY_ID, SECRET
+from support.cases.bucket_case import BucketCase, hash_of, main, revision_of, run
 from support.cluster import form, leader_of, start_all
+from support.ctl import CTL, endpoints, run_ctl
+from support.object_store import KEY_ID, SECRET
+from support.waiting import wait_for
 
 AGE = "quorate_backup_bucket_age_seconds"
 GAPS = "quorate_backup_archive_gaps_total"
@@ -58,7 +55,7 @@ class Uploads(BucketCase):
                 f"--data-dir={self.path('of-etcd')}")
         self.assertRegex(self.succeeds("snapshot", "ls", self.path("also")), r"revisions \d to 4")
 
-        endpoint = f"--endpoints={members[1].url}"
+        endpoint = endpoints(members[1])
         self.assertRegex(self.succeeds("status", endpoint),
                          rf"Bucket +0 seconds old, revision 4, encrypted in {self.url}")
         for each in json.loads(self.succeeds("status", endpoint, "-w", "json"))["members"]:
@@ -94,7 +91,7 @@ class Uploads(BucketCase):
         self.proxy.fault = lambda method, _: (403, "AccessDenied") if method == "PUT" else None
         live.put("k", "v")
         self.assertGreater(live.metric(AGE), 0)
-        status = json.loads(ctl("status", f"--endpoints={live.url}", "-w", "json").stdout)
+        status = json.loads(run_ctl("status", endpoints(live), "-w", "json").stdout)
         self.assertNotEqual(status["members"][0]["backup"]["bucket"]["age_seconds"], 0)
 
     def test_accepted_data_begins_new_histories(self):
@@ -216,7 +213,7 @@ class Uploads(BucketCase):
             live.put("telltale", "value")
             wait_for("the change has waited for some rounds", lambda: live.metric(AGE) > 2)
             self.assertIn("To stop encrypting, give all members another prefix",
-                          " ".join(ctl("status", f"--endpoints={live.url}").stdout.split()))
+                          " ".join(run_ctl("status", endpoints(live)).stdout.split()))
             live.stop()
         self.assertIn("uploads nothing without --backup-recipients", live.log())
         self.assertLessEqual(set(self.keys()) - set(self.keys(".age")), plain)
@@ -230,7 +227,7 @@ class Uploads(BucketCase):
         self.await_uploaded(members[2].put("k", "v"))
         await_safe(members[2])
         self.assertEqual(self.keys(), self.keys(".age"))
-        status = " ".join(ctl("status", f"--endpoints={members[0].url}").stdout.split())
+        status = " ".join(run_ctl("status", endpoints(members[0])).stdout.split())
         self.assertIn(f"revision 2, in {self.url}", status)
         self.assertIn("The members differ: c has no --backup-recipients", status)
 
@@ -278,7 +275,7 @@ class Keeping(BucketCase):
         live.await_line("failed to remove old backups")
         self.assertGreaterEqual(len(self.keys("/snapshots/")), 3)
         self.assertEqual(live.metric("quorate_backup_failures_total"), 0)
-        self.succeeds("status", f"--endpoints={live.url}")
+        self.succeeds("status", endpoints(live))
         self.proxy.fault = lambda *_: None
         self.proxy.skew_seconds = 10  # the store's times have whole seconds
         self.rotate(live, 1)
@@ -415,7 +412,7 @@ class Faults(BucketCase):
         self.assertIn("rejects the access keys", self.error_of(live))
         self.assertEqual(live.metric(AGE), float("inf"))
         self.assertIn("rejects the access keys",
-                      " ".join(ctl("status", f"--endpoints={live.url}").stdout.split()))
+                      " ".join(run_ctl("status", endpoints(live)).stdout.split()))
         save_keys(SECRET)
         self.await_uploaded(live.put("k", "v"))
         self.assertNotIn("a-wrong-secret", live.log())

@@ -1,17 +1,16 @@
-#!/usr/bin/python3 -B
 """A restore onto a disk that is too small reports that and leaves no files. An empty file system
-can be the data directory itself. Each disk is a small tmpfs in a private mount namespace.
-
-    restore_disk_test.py --server PROGRAM --ctl PROGRAM
-"""
+can be the data directory itself. Each disk is a small tmpfs in a private mount namespace."""
 
 import os
 import subprocess
 import sys
 import tempfile
 
-from member import MEGABYTE, Member, Wrong
-from support.program import arguments, enter_namespaces, skip
+from support.ctl import ctl_output, run_ctl
+from support.member import MEGABYTE, Member
+from support.namespaces import enter_namespaces
+from support.program import arguments, skip
+from support.waiting import Wrong
 
 
 def save_snapshot(options, directory):
@@ -20,14 +19,12 @@ def save_snapshot(options, directory):
         for number in range(20):
             member.put(f"k{number}", "v" * MEGABYTE)
         file = os.path.join(directory, "snapshot.db")
-        subprocess.run([options.ctl, f"--endpoints=127.0.0.1:{member.port}", "snapshot", "save",
-                        file], check=True, capture_output=True)
+        ctl_output(f"--endpoints=127.0.0.1:{member.port}", "snapshot", "save", file)
         return file
 
 
-def restore(options, file, place):
-    return subprocess.run([options.ctl, "snapshot", "restore", file, f"--data-dir={place}"],
-                          check=False, capture_output=True, text=True)
+def restore(file, place):
+    return run_ctl("snapshot", "restore", file, f"--data-dir={place}")
 
 
 def check(options, directory):
@@ -38,7 +35,7 @@ def check(options, directory):
         subprocess.run(["mount", "-t", "tmpfs", "-o", f"mode=700,size={megabytes}m", "tmpfs",
                         disk], check=True)
         for place in (os.path.join(disk, "new"), disk):
-            result = restore(options, file, place)
+            result = restore(file, place)
             if megabytes == 10 and (result.returncode != 1 or os.listdir(disk)
                                     or "disk is full" not in result.stderr):
                 raise Wrong(f"on a full disk: {result}, and it leaves {os.listdir(disk)}")

@@ -1,7 +1,4 @@
-#!/usr/bin/python3 -B
 """A restore names its exact point and all that it leaves out, from a directory, a bucket or a copy.
-
-    restore_point_test.py --server PROGRAM --ctl PROGRAM
 """
 
 import json
@@ -11,9 +8,10 @@ import re
 import shutil
 import urllib.request
 
-from bucket_case import BucketCase, ctl, main, run
-from member import wait_for
-from member_case import stop
+from support.cases.bucket_case import BucketCase, main, run
+from support.cases.member_case import stop
+from support.ctl import run_ctl
+from support.waiting import wait_for
 
 
 def v2(member, key, value=None):
@@ -238,7 +236,7 @@ class PlainTest(PointCase):
         key = self.keys("snapshots/")[0]
         for source in (self.url, self.copy(), f"s3://{self.bucket}/{key}", self.path("copy", key),
                        plain):
-            done = ctl("snapshot", "restore", source, self.identity, "--dry-run")
+            done = run_ctl("snapshot", "restore", source, self.identity, "--dry-run")
             self.assertEqual((done.returncode, "--backup-recipients" in done.stderr),
                              (0, source != plain), done.stderr)
 
@@ -263,7 +261,7 @@ class PlainTest(PointCase):
                 ((self.url,), {}, True), ((self.url + "/a.db.age", encrypt), {}, False),
                 ((manual + "/a.db",), {}, False), ((manual, encrypt), {}, False),
                 ((manual + "/b.db",), {}, True)):
-            done = ctl(*save, *words, **variables)
+            done = run_ctl(*save, *words, variables=variables)
             self.assertEqual((done.returncode, "not encrypted" in done.stderr), (0, warns), words)
 
     def test_a_restore_with_an_identity_warns_of_plain_backups(self):

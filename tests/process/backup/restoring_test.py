@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """A restore handles realistic sources and destinations, and warns about surprising results."""
 
 import gzip
@@ -8,10 +7,13 @@ import shutil
 import subprocess
 import unittest
 
-from cluster_member import await_same_hash, start_all
-from member import text, wait_for
-from member_case import lines_of, main, stop
-from snapshot_case import CTL, SnapshotCase
+from support.cases.member_case import lines_of, main, stop
+from support.cases.snapshot_case import SnapshotCase
+from support.cluster import start_all
+from support.cluster_member import await_same_hash
+from support.ctl import CTL, ctl_output
+from support.encoding import b64
+from support.waiting import wait_for
 
 SERVICE_USER = 1001
 
@@ -58,7 +60,7 @@ class RestoringTest(SnapshotCase):
         member = self.single()
         member.ask("lease/grant", {"ID": 7, "TTL": 600})
         for key in ("leased", "freed"):
-            member.ask("kv/put", {"key": text(key), "value": text("v"), "lease": 7})
+            member.put(key, "v", lease=7)
         revision = member.put("freed", "for good")
         member.ask("lease/revoke", {"ID": 7})
         self.ctl("--v2", f"--endpoints={member.url}", "set", "/old", "1")
@@ -74,7 +76,7 @@ class RestoringTest(SnapshotCase):
         self.assertIn("does not apply to v2", said)
         member.start()
         lease = member.ask("lease/timetolive", {"ID": 7, "keys": True})
-        self.assertEqual((lease.get("grantedTTL"), lease.get("keys")), ("60", [text("leased")]))
+        self.assertEqual((lease.get("grantedTTL"), lease.get("keys")), ("60", [b64("leased")]))
         member.ask("lease/revoke", {"ID": 7})
         self.assertEqual((member.get("leased"), member.get("freed")), (None, "for good"))
 
@@ -157,8 +159,8 @@ class RestoringTest(SnapshotCase):
             os.mkdir(self.path(name))
             os.chown(self.path(name), SERVICE_USER, SERVICE_USER)
         self.ctl("snapshot", "restore", "s.db", "--data-dir=volume")
-        subprocess.run(["etcdutl", "defrag", "--data-dir=volume"], executable=CTL, check=True,
-                       cwd=self.directory, capture_output=True)
+        ctl_output("defrag", "--data-dir=volume", program="etcdutl", executable=CTL,
+                   cwd=self.directory)
         self.ctl("snapshot", "restore", "s.db", "--data-dir=home/deep/r", "--wal-dir=home/log")
         self.ctl("--v2", "backup", "--data-dir=a", "--backup-dir=home/copy")
         others = subprocess.check_output(
@@ -175,7 +177,7 @@ class RestoringTest(SnapshotCase):
         shutil.copy(member.backend, self.path("table-before"))
         member.start()
         member.ask("lease/grant", {"ID": 7, "TTL": 600})
-        member.ask("kv/put", {"key": text("kept"), "ignore_value": True, "lease": 7})
+        member.put("kept", ignore_value=True, lease=7)
         self.ctl(endpoint, "user", "add", "eva:secret")
         self.ctl("--v2", endpoint, "set", "/old", "1")
         revision = member.put("last", "write")

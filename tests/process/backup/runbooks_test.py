@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """Restore recipes that were written for etcd move and delete member/ at will."""
 
 import fcntl
@@ -7,11 +6,13 @@ import pathlib
 import shutil
 import subprocess
 
-from cluster_member import await_same_hash, leader_of
-from member import WAIT_SECONDS, wait_for
-from member_case import main
-from snapshot_case import CTL, SnapshotCase
-from support.waiting import paused
+from support.cases.member_case import main
+from support.cases.snapshot_case import SnapshotCase
+from support.cluster import leader_of
+from support.cluster_member import await_same_hash
+from support.ctl import CTL, run_ctl
+from support.namespaces import can_unshare, unshare
+from support.waiting import WAIT_SECONDS, paused, wait_for
 
 
 MOVED = "the data directory was moved"
@@ -91,12 +92,12 @@ class SwapTest(SnapshotCase):
                 self.check_status_warns(member, ["mv", own, away], ["mv", away, own])
 
     def test_status_warns_while_the_directory_is_mounted_over(self):
-        unshare = ["unshare", "--map-root-user", "--mount"]
-        if subprocess.run([*unshare, "true"], check=False).returncode != 0:
+        options = ["--map-root-user", "--mount"]
+        if not can_unshare(*options):
             self.skipTest("this system allows no user namespaces")
         member = self.single()
         member.stop()
-        member.start(through=unshare)
+        member.start(through=unshare(*options))
         inside = ["nsenter", f"--target={member.process.pid}", "--user", "--mount",
                   "--preserve-credentials"]
         self.check_status_warns(member, [*inside, "mount", "-t", "tmpfs", "none", member.directory],
@@ -241,8 +242,7 @@ class LockTest(SnapshotCase):
 
 
 def defragment(member):
-    return subprocess.run(["etcdutl", "defrag", f"--data-dir={member.directory}"], executable=CTL,
-                          capture_output=True, text=True, check=False)
+    return run_ctl("defrag", f"--data-dir={member.directory}", program="etcdutl", executable=CTL)
 
 
 if __name__ == "__main__":

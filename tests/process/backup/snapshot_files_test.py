@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """A save that exits with 0 gives a file that restores, and a corrupt file is never accepted."""
 
 import gzip
@@ -9,9 +8,11 @@ import subprocess
 import sys
 import unittest
 
-from member import MEGABYTE, free_port
-from member_case import main
-from snapshot_case import CTL, SnapshotCase
+from support.cases.member_case import main
+from support.cases.snapshot_case import SnapshotCase
+from support.ctl import CTL
+from support.member import MEGABYTE
+from support.ports import free_port
 
 # A child's peak includes the memory of the process that forked it, so a small process forks it.
 PEAK_KILOBYTES = """import resource, subprocess, sys

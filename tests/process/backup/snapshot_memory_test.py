@@ -1,20 +1,17 @@
-#!/usr/bin/python3 -B
 """A snapshot of 200 MB, half of it keys of v2, takes less than 64 MB of memory: when it is
-saved, when it is restored, and when the server makes and checks it as a backup of its own.
-
-    snapshot_memory_test.py --server PROGRAM --ctl PROGRAM
-"""
+saved, when it is restored, and when the server makes and checks it as a backup of its own."""
 
 import json
 import re
 import resource
-import subprocess
 import tempfile
 import urllib.request
 from pathlib import Path
 
-from member import MEGABYTE, Member, Wrong, wait_for
+from support.ctl import ctl_output
+from support.member import MEGABYTE, Member
 from support.program import arguments
+from support.waiting import Wrong, wait_for
 
 MEMORY_MAX = 64_000_000
 NODES = 100
@@ -49,7 +46,7 @@ def save_and_restore(options, first, second):
         file = f"{first}/snapshot.db"
         for command in (["save", file, f"--endpoints=127.0.0.1:{member.port}"],
                         ["restore", file, f"--data-dir={second}/data"]):
-            subprocess.run([options.ctl, "snapshot", *command], check=True)
+            ctl_output("snapshot", *command)
             # This covers only children that have exited, so it excludes the server.
             check_memory(command[0], resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss * 1024)
 

@@ -1,21 +1,23 @@
-#!/usr/bin/python3 -B
 """A server under steady load responds to every request during routine maintenance: a sqlite3 shell,
 backups, compactions, defragmentation, the rotation of its log. Afterwards the server is killed, and
 every acknowledged write is still there.
 
-    steady_test.py --server PROGRAM --ctl PROGRAM [--seed N] [--seconds N]   an hour: --seconds 3600
+    scripts/test tests/process/backup/steady_test.py [--seed N] [--seconds N]
+
+For an hour: --seconds 3600
 """
 
 import os
 import random
-import subprocess
 import sys
 import tempfile
 import threading
 import time
 
-from member import MEGABYTE, Member, Wrong
+from support.ctl import ctl_output
+from support.member import MEGABYTE, Member
 from support.program import arguments
+from support.waiting import Wrong
 
 WRITERS = 4
 KEYS = 500  # of each writer
@@ -70,8 +72,8 @@ class Writer:
 class Neighbours:
     """Maintenance jobs that operators run on a server's machine, each at random intervals."""
 
-    def __init__(self, member, ctl, directory, seed):
-        self._member, self._ctl, self._directory = member, ctl, directory
+    def __init__(self, member, directory, seed):
+        self._member, self._directory = member, directory
         self._connection = member.another_connection()
         self._random = random.Random(seed)
 
@@ -84,8 +86,7 @@ class Neighbours:
     def backup(self):
         path = os.path.join(self._directory, "backup.db")
         for words in (["save", path], ["status", path]):
-            subprocess.run([self._ctl, f"--endpoints=127.0.0.1:{self._member.port}", "snapshot",
-                            *words], check=True, capture_output=True)
+            ctl_output(f"--endpoints=127.0.0.1:{self._member.port}", "snapshot", *words)
         os.remove(path)
         time.sleep(self._random.random())
 
@@ -109,7 +110,7 @@ def run(args, directory):
     member = Member(args.server, directory, "--log-level=debug")
     load = Load(args.seconds)
     writers = [Writer(load, member, number, args.seed) for number in range(WRITERS)]
-    beside = Neighbours(member, args.ctl, directory, args.seed)
+    beside = Neighbours(member, directory, args.seed)
     threads = [load.run(work) for work in (
         *(writer.work for writer in writers),
         beside.shell, beside.backup, beside.compaction, beside.rotation)]

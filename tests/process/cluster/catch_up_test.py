@@ -1,17 +1,14 @@
-#!/usr/bin/python3 -B
 """A member that has fallen behind the others' logs gets a snapshot while clients go on writing. It
-survives being killed at each step of the transfer.
-
-    catch_up_test.py --server PROGRAM
-"""
+survives being killed at each step of the transfer."""
 
 import sys
 import threading
 
-from cluster_member import (await_same_hash, check_everywhere, leader_of, start_all,
-                            temporary_cluster)
-from member import MEGABYTE, Wrong
+from support.cluster import leader_of, start_all
+from support.cluster_member import await_same_hash, check_everywhere, temporary_cluster
+from support.member import MEGABYTE
 from support.program import arguments
+from support.waiting import Wrong
 
 # The leader compacts its log in steps of a thousand entries, down to the catch-up entries.
 ENTRIES = 2500

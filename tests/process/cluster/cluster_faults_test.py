@@ -1,9 +1,8 @@
-#!/usr/bin/python3 -B
 """Three members lose one of them again and again: it is killed, paused or cut off from the others,
 its disk is full, or it loses all data. Meanwhile clients write, read and watch. Writes go on each
 time, no acknowledged write is lost, no read is stale, and watchers get every event in order.
 
-    cluster_faults_test.py --server PROGRAM [--seed N] [--rounds N]
+    scripts/test tests/process/cluster/cluster_faults_test.py [--seed N] [--rounds N]
 """
 
 import random
@@ -13,12 +12,12 @@ import sys
 import tempfile
 import time
 
-from cluster_clients import Crowd, stored_keys
-from cluster_member import (await_same_hash, change_members, kept_in_sight, leader_of,
-                            start_all)
-from cluster_network import Machine, make_networks, run_inside
-from member import wait_for
+from support.clients.cluster_clients import Crowd, stored_keys
+from support.cluster import kept_in_sight, leader_of, start_all
+from support.cluster_member import await_same_hash, change_members
+from support.cluster_network import Machine, make_networks, run_inside
 from support.program import arguments
+from support.waiting import wait_for
 
 # So few entries that a returning member often needs a snapshot.
 KEPT = "--snapshot-catchup-entries=500"

@@ -1,15 +1,13 @@
-#!/usr/bin/python3 -B
 """Three servers are a cluster: it writes and reads through any of them, and goes on when one dies.
-
-    cluster_test.py --server PROGRAM
 """
 
 import shutil
 import sys
 
-from cluster_member import check_everywhere, leader_of, start_all, temporary_cluster, write_again
-from member import Wrong
+from support.cluster import leader_of, start_all
+from support.cluster_member import check_everywhere, temporary_cluster, write_again
 from support.program import arguments
+from support.waiting import Wrong
 
 
 def write_by_turns(members, pairs, tag):

@@ -1,22 +1,19 @@
-#!/usr/bin/python3 -B
-"""v2 describes a cluster of three as etcd does, and both command lines print the same.
-
-    cluster_v2_test.py --server PROGRAM --ctl PROGRAM       QUORATE_PEERS=DIR in the environment
-"""
+"""v2 describes a cluster of three as etcd does, and both command lines print the same."""
 
 import contextlib
 import http.client
 import json
 import os
 import re
-import subprocess
 import sys
 import tempfile
 
-from cluster_member import leader_of, make_members, start_all
-from member import Wrong, wait_for
+from support.cluster import leader_of, start_all
+from support.cluster_member import make_members
+from support.ctl import run_ctl
 from support.etcd import require
 from support.program import arguments
+from support.waiting import Wrong, wait_for
 
 WRITES = 30
 
@@ -123,9 +120,7 @@ def check_counts(cluster):
 
 def outputs(program, cluster, *words):
     urls = ",".join(f"http://127.0.0.1:{member.port}" for member in cluster.members)
-    done = subprocess.run(
-        [program, "--endpoints", urls, *words], check=False, capture_output=True, text=True,
-        env={"ETCDCTL_API": "2"})
+    done = run_ctl("--endpoints", urls, *words, program=program, env={"ETCDCTL_API": "2"})
     return done.returncode, done.stdout, done.stderr
 
 

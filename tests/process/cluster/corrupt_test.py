@@ -1,14 +1,11 @@
-#!/usr/bin/python3 -B
-"""The corruption check finds a member whose backend was edited, and raises an alarm.
-
-    corrupt_test.py --server PROGRAM
-"""
+"""The corruption check finds a member whose backend was edited, and raises an alarm."""
 
 import sys
 
-from cluster_member import leader_of, start_all, temporary_cluster
-from member import Wrong, wait_for
+from support.cluster import leader_of, start_all
+from support.cluster_member import temporary_cluster
 from support.program import arguments
+from support.waiting import Wrong, wait_for
 
 OFTEN = "--experimental-compact-hash-check-time=1s"
 

@@ -1,19 +1,15 @@
-#!/usr/bin/python3 -B
-"""Connection threads serve short ranges themselves, with the results of the main thread.
-
-    direct_reads_test.py --server PROGRAM [unittest's arguments]
-"""
+"""Connection threads serve short ranges themselves, with the results of the main thread."""
 
 import itertools
 import signal
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
-from access_client import CHEAP_HASHES, enable_v3, token
-from cluster_member import leader_of
-from grpc_calls import Client, failure_of, learn_messages
-from member import wait_for
-from member_case import MemberCase, main
+from support.cases.member_case import MemberCase, main
+from support.clients.access_client import CHEAP_HASHES, enable_v3, token
+from support.clients.grpc_calls import Client, failure_of, learn_messages
+from support.cluster import leader_of
+from support.waiting import wait_for
 
 THREADS = "--client-threads=2"
 DIRECT = "quorate_server_direct_reads_total"

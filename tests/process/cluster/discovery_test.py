@@ -1,17 +1,14 @@
-#!/usr/bin/python3 -B
 """Members that get only the name of a domain find each other by its SRV records, and so does the
-command line.
+command line."""
 
-    discovery_test.py --server PROGRAM --ctl PROGRAM
-"""
-
-import subprocess
 import sys
 
-import own_names
-from cluster_member import ClusterMember, check_everywhere, kept_in_sight, start_all
-from member import Wrong
+from support import own_names
+from support.cluster import kept_in_sight, start_all
+from support.cluster_member import ClusterMember, check_everywhere
+from support.ctl import run_ctl
 from support.program import arguments
+from support.waiting import Wrong
 
 DOMAIN = "cluster.test"
 NAMES = ("a", "b", "c")
@@ -55,8 +52,7 @@ def run(options):
         start_all(members)
         members[0].put("key", "value")
         check_everywhere(members, {"key": "value"})
-        got = subprocess.run([options.ctl, f"--discovery-srv={DOMAIN}", "get", "key"],
-                             capture_output=True, text=True, check=False)
+        got = run_ctl(f"--discovery-srv={DOMAIN}", "get", "key")
         if got.stdout != "key\nvalue\n":
             raise Wrong(f"the command line did not find the members: {got}")
         check_refusal(options.server)

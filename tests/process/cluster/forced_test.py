@@ -1,12 +1,12 @@
-#!/usr/bin/python3 -B
 """--force-new-cluster makes a cluster from the last copy of the data, even if that copy belonged to
 a learner or a removed member."""
 
 import os
 
-from cluster_member import await_same_hash, change_members, leader_of
-from member import WAIT_SECONDS, wait_for
-from member_case import MemberCase, main, stop
+from support.cases.member_case import MemberCase, main, stop
+from support.cluster import leader_of
+from support.cluster_member import await_same_hash, change_members
+from support.waiting import WAIT_SECONDS, wait_for
 
 FORCE = "--force-new-cluster"
 

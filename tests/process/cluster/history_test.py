@@ -1,22 +1,13 @@
-#!/usr/bin/python3 -B
-"""A member whose history is not the cluster's never serves it.
-
-    history_test.py --server PROGRAM --ctl PROGRAM
-"""
+"""A member whose history is not the cluster's never serves it."""
 
 import shutil
-import subprocess
 
-from cluster_member import await_same_hash, check_everywhere, leader_of, start_all
-from member_case import MemberCase, main, stop
-from support.program import take_program
+from support.cases.member_case import MemberCase, main, stop
+from support.cluster import leader_of, start_all
+from support.cluster_member import await_same_hash, check_everywhere
+from support.ctl import ctl_output, endpoints
 
-CTL = take_program("--ctl")
 DIFFERS = "found data inconsistency with peers"
-
-
-def ctl(*words):
-    subprocess.run([CTL, *words], check=True, capture_output=True)
 
 
 class HistoryTest(MemberCase):
@@ -26,7 +17,7 @@ class HistoryTest(MemberCase):
         source = self.single(name=name)
         for colour in colours:
             source.put("colour", colour)
-        ctl(f"--endpoints={source.url}", "snapshot", "save", self.path(f"{name}.db"))
+        ctl_output(endpoints(source), "snapshot", "save", self.path(f"{name}.db"))
         source.kill()
         return self.path(f"{name}.db")
 
@@ -38,9 +29,10 @@ class HistoryTest(MemberCase):
 
     def restore(self, snapshot, member, members):
         everybody = ",".join(f"{each.name}={each.peer_url}" for each in members)
-        ctl("snapshot", "restore", snapshot, f"--name={member.name}",
-            f"--initial-cluster={everybody}", f"--initial-advertise-peer-urls={member.peer_url}",
-            f"--data-dir={member.directory}")
+        ctl_output("snapshot", "restore", snapshot, f"--name={member.name}",
+                   f"--initial-cluster={everybody}",
+                   f"--initial-advertise-peer-urls={member.peer_url}",
+                   f"--data-dir={member.directory}")
 
     def test_empty_initial_members_get_a_copy_from_the_restored_one(self):
         # The empty members must hear from the restored one before their first election.
@@ -117,7 +109,7 @@ class HistoryTest(MemberCase):
 
     def test_a_member_that_is_restored_beside_two_that_run_stops(self):
         members = self.cluster("abc")
-        ctl(f"--endpoints={members[0].url}", "snapshot", "save", self.path("backup.db"))
+        ctl_output(endpoints(members[0]), "snapshot", "save", self.path("backup.db"))
         members[2].kill()
         shutil.rmtree(members[2].directory)
         self.restore(self.path("backup.db"), members[2], members)
@@ -126,10 +118,11 @@ class HistoryTest(MemberCase):
     def test_a_member_restored_as_a_cluster_of_one_stops_beside_its_running_peers(self):
         members = self.cluster("abc")
         restored = members[2]
-        ctl(f"--endpoints={members[0].url}", "snapshot", "save", self.path("backup.db"))
+        ctl_output(endpoints(members[0]), "snapshot", "save", self.path("backup.db"))
         restored.kill()
         shutil.rmtree(restored.directory)
-        ctl("snapshot", "restore", self.path("backup.db"), f"--data-dir={restored.directory}")
+        ctl_output("snapshot", "restore", self.path("backup.db"),
+                   f"--data-dir={restored.directory}")
         self.assertIn("was restored from a snapshot, but", self.refusal(restored))
         leader_of(members[:2]).get("any")
         joiner = self.member("c", f"--join={members[0].url},{members[1].url}")
@@ -143,7 +136,7 @@ class HistoryTest(MemberCase):
             with self.subTest(restarts=restarts):
                 self.setUp()
                 members = self.cluster("abc")
-                ctl(f"--endpoints={members[0].url}", "snapshot", "save", self.path("backup.db"))
+                ctl_output(endpoints(members[0]), "snapshot", "save", self.path("backup.db"))
                 for restart in range(restarts + 1):
                     if restart > 0:
                         start_all(members)

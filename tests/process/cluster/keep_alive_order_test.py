@@ -1,15 +1,13 @@
-#!/usr/bin/python3 -B
 """Keep-alive streams take turns at a follower, so that busy ones cannot starve another's lease."""
 
 import json
 import queue
 import threading
 
-from member import wait_for
-from member_case import MemberCase, main
-from relay import Relay
+from support.cases.member_case import MemberCase, main
 from support.cluster import lead
-from support.waiting import WAIT_SECONDS
+from support.relay import Relay
+from support.waiting import WAIT_SECONDS, wait_for
 
 BUSY_STREAMS = 8
 BUSY_LEASES = range(1, 33)  # a stream may have so many renewals in flight

@@ -1,9 +1,9 @@
-#!/usr/bin/python3 -B
 """Members with large backends compare the sums of their rows, and do not read their history."""
 
-from cluster_member import leader_of, start_all
-from member import MEGABYTE, wait_for
-from member_case import MemberCase, main
+from support.cases.member_case import MemberCase, main
+from support.cluster import leader_of, start_all
+from support.member import MEGABYTE
+from support.waiting import wait_for
 
 PASSED = "initial corruption checking passed; no corruption"
 

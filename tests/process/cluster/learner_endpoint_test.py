@@ -1,17 +1,15 @@
-#!/usr/bin/python3 -B
 """No request fails because a client's endpoints include a learner, or a machine that cannot serve.
-
-    learner_endpoint_test.py --server PROGRAM --ctl PROGRAM
 """
 
-import subprocess
 import sys
 import tempfile
 
-from cluster_member import ClusterMember, kept_in_sight, make_members, start_all
-from grpc_calls import QUICK, Client, expect, failure_of, learn_messages
-from member import WAIT_SECONDS, wait_for
+from support.clients.grpc_calls import Client, failure_of, learn_messages
+from support.cluster import QUICK, kept_in_sight, start_all
+from support.cluster_member import ClusterMember, make_members
+from support.ctl import ctl_output, endpoints, run_ctl
 from support.program import arguments
+from support.waiting import WAIT_SECONDS, expect, wait_for
 
 REFUSAL = "etcdserver: rpc not supported for learner"
 
@@ -29,11 +27,10 @@ def check_codes(learner):
     client.close()
 
 
-def check_command_line(ctl, voter, learner):
-    def run(*words, endpoints=f"{learner.url},{learner.url},{voter.url}"):
-        subprocess.run([ctl, f"--endpoints={endpoints}", "--dial-timeout=30s",
-                        "--command-timeout=30s", *words], check=True, timeout=WAIT_SECONDS,
-                       stdout=subprocess.DEVNULL)
+def check_command_line(voter, learner):
+    def run(*words):
+        ctl_output(endpoints(learner, learner, voter), "--dial-timeout=30s",
+                   "--command-timeout=30s", *words, timeout=WAIT_SECONDS)
 
     for _ in range(3):
         run("put", "k", "v")
@@ -43,7 +40,7 @@ def check_command_line(ctl, voter, learner):
     run("--user=root:secret", "put", "k", "v")
 
 
-def check_looks_down(ctl, voter, machine, line):
+def check_looks_down(voter, machine, line):
     """gRPC clients avoid the machine, and a person learns why. It logs `line` in that state."""
     machine.await_line(line)
     alone, balanced = Client(machine), Client(machine, voter)
@@ -55,9 +52,8 @@ def check_looks_down(ctl, voter, machine, line):
         client.close()
 
     def is_explained():
-        command = [ctl, f"--endpoints={machine.url}", "--command-timeout=500ms", "put", "k", "v"]
-        return "not a member yet" in subprocess.run(command, capture_output=True, text=True,
-                                                    check=False, timeout=WAIT_SECONDS).stderr
+        return "not a member yet" in run_ctl(endpoints(machine), "--command-timeout=500ms", "put",
+                                             "k", "v", timeout=WAIT_SECONDS).stderr
     wait_for(f"quoratectl explains {machine.name}", is_explained)
 
 
@@ -70,16 +66,16 @@ def check_waiting_machines(args, directory, voter):
     nobody = f"--join={absent.url}"
     with kept_in_sight([joiner, initial, unconfirmed, lonely]):
         joiner.spawn(nobody, "--read-replica")
-        check_looks_down(args.ctl, voter, joiner, "waiting to join the cluster")
+        check_looks_down(voter, joiner, "waiting to join the cluster")
         initial.spawn(nobody, "--bootstrap-expect=3")
-        check_looks_down(args.ctl, voter, initial, "waiting for the other machines")
+        check_looks_down(voter, initial, "waiting for the other machines")
         unconfirmed.start()
         unconfirmed.kill()
         unconfirmed.spawn(nobody)
-        check_looks_down(args.ctl, voter, unconfirmed, "rule join-unreachable")
+        check_looks_down(voter, unconfirmed, "rule join-unreachable")
         lonely.forms([lonely, absent])
         lonely.spawn()
-        check_looks_down(args.ctl, voter, lonely, "serving peer traffic")
+        check_looks_down(voter, lonely, "serving peer traffic")
         for machine in (initial, unconfirmed, lonely):
             machine.kill()
         # A client that knows only the waiting machine gets its response once that serves.
@@ -104,7 +100,7 @@ def main():
             learner.forms([voter, learner], "--initial-cluster-state=existing")
             learner.start()
             check_codes(learner)
-            check_command_line(args.ctl, voter, learner)
+            check_command_line(voter, learner)
     print("no request failed")
 
 

@@ -1,20 +1,17 @@
-#!/usr/bin/python3 -B
 """A cluster grows and shrinks while it runs: members join with the settings that the command line
-prints, as voters and as learners, move, and leave.
-
-    members_test.py --server PROGRAM --ctl PROGRAM
-"""
+prints, as voters and as learners, move, and leave."""
 
 import shutil
-import subprocess
 import sys
 import tempfile
 
-from cluster_member import (ClusterMember, await_same_hash, change_members, check_everywhere,
-                            kept_in_sight, leader_of, make_members, start_all)
-from member import Wrong, free_port, wait_for
+from support.cluster import kept_in_sight, leader_of, start_all
+from support.cluster_member import (ClusterMember, await_same_hash, change_members,
+                                    check_everywhere, make_members)
+from support.ctl import run_ctl
+from support.ports import free_port
 from support.program import arguments
-from support.waiting import paused
+from support.waiting import Wrong, paused, wait_for
 
 # More entries than a leader keeps in its log, so that a new member gets a snapshot.
 ENTRIES = 1500
@@ -23,13 +20,11 @@ ENTRIES = 1500
 class Admin:
     """The command line, asking one member."""
 
-    def __init__(self, program, member):
-        self.program = program
+    def __init__(self, member):
         self._endpoint = f"--endpoints={member.url}"
 
     def run(self, *words):
-        return subprocess.run([self.program, self._endpoint, *words], capture_output=True,
-                              text=True, check=False)
+        return run_ctl(self._endpoint, *words)
 
     def __call__(self, *words):
         done = self.run(*words)
@@ -73,7 +68,7 @@ def check_growth(admin, members, pairs):
     third.await_line("applied snapshot")
     leader = leader_of([first, second])
     follower = second if leader is first else first
-    through_follower = Admin(admin.program, follower)
+    through_follower = Admin(follower)
     learner = through_follower.id_of(third.name)
     through_follower.refuses("can only promote a learner member", "member", "promote",
                              hex_id(first))
@@ -195,7 +190,7 @@ def main():
         members = [*make_members(args.server, directory, "a"),
                    *(ClusterMember(args.server, directory, name) for name in "bc")]
         with kept_in_sight(members):
-            run(Admin(args.ctl, members[0]), members, directory)
+            run(Admin(members[0]), members, directory)
     with tempfile.TemporaryDirectory(prefix="quorate-members-") as directory:
         check_lagging_member(args.server, directory)
     print("members came and went, and nothing was lost")

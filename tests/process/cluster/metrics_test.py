@@ -1,18 +1,16 @@
-#!/usr/bin/python3 -B
 """The metrics that etcd's usual dashboards and alerts use react to events: traffic, a member that
-is down, a snapshot, reads without a quorum, requests of both versions.
-
-    metrics_test.py --server PROGRAM
-"""
+is down, a snapshot, reads without a quorum, requests of both versions."""
 
 import contextlib
 import sys
 import time
 
-from cluster_member import leader_of, start_all, temporary_cluster
-from member import MEGABYTE, Wrong, wait_for
+from support.clients.v2_client import ask, begin
+from support.cluster import leader_of, start_all
+from support.cluster_member import temporary_cluster
+from support.member import MEGABYTE
 from support.program import arguments
-from v2_client import ask, begin, expect
+from support.waiting import Wrong, expect, wait_for
 
 ENTRIES = 2500  # more than the leader keeps for a member that is away
 

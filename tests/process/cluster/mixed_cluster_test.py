@@ -1,8 +1,5 @@
-#!/usr/bin/python3 -B
 """Members of etcd 3.4 and of quorate are one cluster: either kind may join the other, lead, and
 bring members up to date that were away for long. Finally etcd's members leave, one after the other.
-
-    mixed_cluster_test.py --server PROGRAM
 
 Skipped without etcd: see tests/peers/etcd_process.h.
 """
@@ -11,12 +8,13 @@ import base64
 import sys
 import tempfile
 
-from cluster_member import (ClusterMember, change_members, check_everywhere, kept_in_sight,
-                            leader_of, start_all)
-from member import Wrong, text, wait_for
+from support.clients.v2_client import ask
+from support.cluster import kept_in_sight, leader_of, start_all
+from support.cluster_member import ClusterMember, change_members, check_everywhere
+from support.encoding import b64
 from support.etcd import require
 from support.program import arguments
-from v2_client import ask, expect
+from support.waiting import Wrong, expect, wait_for
 
 # etcd always keeps 5,000 catch-up entries; quorate keeps as many as its flag says.
 ENTRIES = 300
@@ -37,7 +35,7 @@ class Quorate(ClusterMember):
 
 def everything(member):
     """All keys with their revisions and leases."""
-    response = member.ask("kv/range", {"key": text("\0"), "range_end": text("\0")})
+    response = member.ask("kv/range", {"key": b64("\0"), "range_end": b64("\0")})
     return [(base64.b64decode(pair["key"]), base64.b64decode(pair.get("value", "")),
              pair["create_revision"], pair["mod_revision"], pair["version"], pair.get("lease"))
             for pair in response["kvs"]]
@@ -121,7 +119,7 @@ def run(program, directory, everybody):
         member.forms(members)
     start_all(members)
     lease = members[0].ask("lease/grant", {"TTL": 600})["ID"]
-    members[0].ask("kv/put", {"key": text("leased"), "lease": lease})
+    members[0].put("leased", lease=lease)
     write(members, pairs, "before")
 
     # etcd leads, and sends a snapshot to the new member.

@@ -1,14 +1,10 @@
-#!/usr/bin/python3 -B
-"""With one of three members down, a change of the members must not cost the quorum.
-
-    one_down_test.py --server PROGRAM
-"""
+"""With one of three members down, a change of the members must not cost the quorum."""
 
 import signal
 
-from cluster_member import leader_of
-from member import Wrong
-from member_case import MemberCase, main
+from support.cases.member_case import MemberCase, main
+from support.cluster import leader_of
+from support.waiting import Wrong
 
 SUCCESSOR = {"peerURLs": ["http://127.0.0.1:1"]}
 

@@ -1,7 +1,6 @@
-#!/usr/bin/python3 -B
 """Patroni manages two PostgreSQL servers, through the v2 API and v3.
 
-    patroni_test.py --server PROGRAM [--through etcd|etcd3] [--members 1|3]
+    scripts/test tests/process/cluster/patroni_test.py [--through etcd|etcd3] [--members 1|3]
 
 A leader is elected and the replica takes over on request. Then the one quorate restarts, or one of
 three dies: the leader goes on as if nothing had happened. At last the leader is killed, and the
@@ -20,9 +19,12 @@ import tempfile
 import time
 import urllib.request
 
-from cluster_member import leader_of, make_members, start_all
-from member import Member, Wrong, free_port, wait_for
+from support.cluster import leader_of, start_all
+from support.cluster_member import make_members
+from support.member import Member
+from support.ports import free_port
 from support.program import skip
+from support.waiting import Wrong, wait_for
 
 POSTGRES = "/usr/lib/postgresql/15/bin"
 SECONDS = 120  # for an election: the first one makes a database

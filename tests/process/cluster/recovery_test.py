@@ -1,19 +1,15 @@
-#!/usr/bin/python3 -B
 """A cluster that has lost its majority for good: the member that is left goes on alone, or a backup
-becomes three new members.
-
-    recovery_test.py --server PROGRAM --ctl PROGRAM
-"""
+becomes three new members."""
 
 import os
-import subprocess
 import sys
 import tempfile
 
-from cluster_member import (ClusterMember, await_same_hash, check_everywhere, kept_in_sight,
-                            leader_of, make_members, start_all)
-from member import Wrong
+from support.cluster import kept_in_sight, leader_of, start_all
+from support.cluster_member import ClusterMember, await_same_hash, check_everywhere, make_members
+from support.ctl import ctl_output, endpoints
 from support.program import arguments
+from support.waiting import Wrong
 
 
 def check_forced(members, pairs):
@@ -32,24 +28,22 @@ def check_forced(members, pairs):
     check_everywhere([last], {**pairs, "alone": "yes"})
 
 
-def restore(ctl, backup, members):
+def restore(backup, members):
     """Restores each member with the flags from etcd's manual."""
     everybody = ",".join(f"{member.name}={member.peer_url}" for member in members)
     for member in members:
-        subprocess.run([
-            ctl, "snapshot", "restore", backup, f"--name={member.name}",
-            f"--initial-cluster={everybody}", "--initial-cluster-token=restored",
-            f"--initial-advertise-peer-urls={member.peer_url}", f"--data-dir={member.directory}",
-        ], check=True, capture_output=True)  # fmt: skip
+        ctl_output("snapshot", "restore", backup, f"--name={member.name}",
+                   f"--initial-cluster={everybody}", "--initial-cluster-token=restored",
+                   f"--initial-advertise-peer-urls={member.peer_url}",
+                   f"--data-dir={member.directory}")
 
 
 def check_restored(args, directory, source, pairs):
     backup = os.path.join(directory, "backup.db")
-    subprocess.run([args.ctl, f"--endpoints={source.url}", "snapshot", "save", backup], check=True,
-                   capture_output=True)
+    ctl_output(endpoints(source), "snapshot", "save", backup)
     members = [ClusterMember(args.server, directory, name) for name in ("x", "y", "z")]
     with kept_in_sight(members):
-        restore(args.ctl, backup, members)
+        restore(backup, members)
         for member in members:
             member.forms(members, "--initial-cluster-token=restored")
         start_all(members)

@@ -1,9 +1,5 @@
-#!/usr/bin/python3 -B
 """Each member of three is stopped and started again under load, the leader first. No request fails
-for a client that knows all members, over gRPC or over HTTP, and each write is applied once.
-
-    rolling_restart_test.py --server PROGRAM
-"""
+for a client that knows all members, over gRPC or over HTTP, and each write is applied once."""
 
 import http.client
 import json
@@ -12,10 +8,12 @@ import sys
 import tempfile
 import threading
 
-from cluster_member import kept_in_sight, leader_of, make_members, start_all
-from grpc_calls import Client, expect, failure_of, learn_messages
-from member import WAIT_SECONDS, Wrong, text, wait_for
+from support.clients.grpc_calls import Client, failure_of, learn_messages
+from support.cluster import kept_in_sight, leader_of, start_all
+from support.cluster_member import make_members
+from support.encoding import b64
 from support.program import arguments
+from support.waiting import WAIT_SECONDS, Wrong, expect, wait_for
 
 
 class HttpClient:
@@ -44,8 +42,8 @@ class HttpClient:
         return json.loads(body)
 
     def write_and_count(self, key):
-        self.ask("kv/put", {"key": text(key)})
-        return int(self.ask("kv/range", {"key": text(key)})["kvs"][0]["version"])
+        self.ask("kv/put", {"key": b64(key)})
+        return int(self.ask("kv/range", {"key": b64(key)})["kvs"][0]["version"])
 
 
 class GrpcClient(Client):

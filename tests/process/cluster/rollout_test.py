@@ -1,16 +1,14 @@
-#!/usr/bin/python3 -B
 """/readyz?include=peers holds a rolling update until the cluster can lose the next member.
-/readyz?replicas=N holds a scale-down until the surplus members are removed.
-
-    rollout_test.py --server PROGRAM [unittest's arguments]
-"""
+/readyz?replicas=N holds a scale-down until the surplus members are removed."""
 
 import contextlib
 import subprocess
 
-from cluster_member import change_members, start_all
-from member import free_port, wait_for
-from member_case import MemberCase, main
+from support.cases.member_case import MemberCase, main
+from support.cluster import start_all
+from support.cluster_member import change_members
+from support.ports import free_port
+from support.waiting import wait_for
 
 PROBE = "/readyz?include=peers"
 

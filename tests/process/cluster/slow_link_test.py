@@ -1,14 +1,14 @@
-#!/usr/bin/python3 -B
 """A new member catches up, however much the clients write while its snapshot is under way."""
 
 import glob
 import os
 import threading
 
-from cluster_member import await_same_hash
-from member import MEGABYTE, wait_for
-from member_case import MemberCase, main
-from relay import Relay
+from support.cases.member_case import MemberCase, main
+from support.cluster_member import await_same_hash
+from support.member import MEGABYTE
+from support.relay import Relay
+from support.waiting import wait_for
 
 WRITTEN_MEGABYTES = 300  # more than a leader holds in memory
 

@@ -1,8 +1,7 @@
-#!/usr/bin/python3 -B
 """A cluster of an earlier release gets a rolling upgrade while clients write, read and watch.
 Half way, members of both releases lead, send each other snapshots and change the members.
 
-    upgrade_test.py --server PROGRAM [--old PROGRAM] [--seed N]
+    scripts/test tests/process/cluster/upgrade_test.py [--old PROGRAM] [--seed N]
 
 Without --old, the release is built from the repository's history, in build/releases.
 """
@@ -10,13 +9,13 @@ Without --old, the release is built from the repository's history, in build/rele
 import re
 import sys
 
-from cluster_clients import Crowd
 from cluster_faults_test import stored_keys
-from cluster_member import await_same_hash, change_members, start_all, temporary_cluster
-from member import Wrong, wait_for
 from release.trees import SERVER, release_tree
-from support.cluster import lead
+from support.clients.cluster_clients import Crowd
+from support.cluster import lead, start_all
+from support.cluster_member import await_same_hash, change_members, temporary_cluster
 from support.program import arguments
+from support.waiting import Wrong, wait_for
 
 RELEASE = "dadbfc6"
 DECIDED = r'"cluster-version":"(3\.[5-9])'

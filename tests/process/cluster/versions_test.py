@@ -1,8 +1,7 @@
-#!/usr/bin/python3 -B
 """A cluster keeps the version of its etcd until the operator raises it. Meanwhile both kinds of
 member apply each other's entries alike, and an etcd can join at any time.
 
-    versions_test.py --server PROGRAM --ctl PROGRAM [--etcd PROGRAM]
+    scripts/test tests/process/cluster/versions_test.py [--etcd PROGRAM]
 
 --etcd may be of any version from 3.4 to 3.7. The default is that of tests/peers/etcd_process.h.
 """
@@ -16,12 +15,14 @@ import tempfile
 import urllib.error
 import urllib.request
 
-from cluster_member import (ClusterMember, change_members, kept_in_sight, make_members, start_all,
-                            write_again)
-from member import WAIT_SECONDS, text, wait_for
+from support.clients.v2_client import ask, ask_on, connect
+from support.cluster import kept_in_sight, start_all
+from support.cluster_member import ClusterMember, change_members, make_members, write_again
+from support.ctl import endpoints, run_ctl
+from support.encoding import b64, key_value
 from support.etcd import require
 from support.program import arguments
-from v2_client import ask, ask_on, connect, expect
+from support.waiting import WAIT_SECONDS, expect, wait_for
 
 NEWEST = 7
 
@@ -55,12 +56,12 @@ def await_version(members, minor):
 def let_the_leader_look(member):
     """Waits for a lease to expire. The leader has then looked at the versions more than once."""
     lease = member.ask("lease/grant", {"TTL": 3})["ID"]
-    member.ask("kv/put", {"key": text("timer"), "lease": lease})
+    member.put("timer", lease=lease)
     wait_for("the lease expires", lambda: member.get("timer") is None)
 
 
 def put_and_range(written, **read):
-    return {"success": [{"request_put": {"key": text(written), "value": text("written")}},
+    return {"success": [{"request_put": key_value(written, "written")},
                         {"request_range": read}]}
 
 
@@ -78,11 +79,8 @@ class World:
         return member
 
     def ctl(self, *words, status=0):
-        done = subprocess.run([self.args.ctl, f"--endpoints={self.members[0].url}",
-                               "--command-timeout=30s", *words], capture_output=True, text=True)
-        said = done.stdout + done.stderr
-        expect(f"the status of {words}, which says {said}", done.returncode, status)
-        return said
+        done = run_ctl(endpoints(self.members[0]), "--command-timeout=30s", *words, status=status)
+        return done.stdout + done.stderr
 
     def expect_said(self, words, wanted, status=0):
         said = self.ctl(*words.split(), status=status)
@@ -130,14 +128,14 @@ def check_ranges_in_transactions(world):
     ours = world.members[0]
     revision = ours.put("old", "then")
     ours.put("old", "now")
-    request = put_and_range("good", key=text("old"), revision=revision)
+    request = put_and_range("good", key=b64("old"), revision=revision)
     read = ours.ask("kv/txn", request)["responses"]
     expect("the responses", [list(each) for each in read], [["response_put"], ["response_range"]])
-    expect("the value", read[1]["response_range"]["kvs"][0]["value"], text("then"))
+    expect("the value", read[1]["response_range"]["kvs"][0]["value"], b64("then"))
     ours.ask("kv/compaction", {"revision": revision + 1, "physical": True})
     for member in (ours, world.members[-1]):
         for at, why in ((1 << 40, "future revision"), (revision, "compacted")):
-            said = call(member, "kv/txn", put_and_range("bad", key=text("old"), revision=at))
+            said = call(member, "kv/txn", put_and_range("bad", key=b64("old"), revision=at))
             expect(f"{said} is about {why}", why in said["message"], True)
     expect("the refused put", [each.get("bad") for each in world.members], [None] * 3)
     world.check_same()
@@ -150,7 +148,7 @@ def check_users(world):
         ours.ask("auth/user/changepw", {"name": name, "password": "second"})
         ours.ask("auth/role/add", {"name": name})
         ours.ask("auth/user/grant", {"user": name, "role": name})
-    ours.ask("auth/role/grant", {"name": "ann", "perm": {"permType": "WRITE", "key": text("own")}})
+    ours.ask("auth/role/grant", {"name": "ann", "perm": {"permType": "WRITE", "key": b64("own")}})
     ours.ask("auth/enable", {})
 
     def log_in(member, name, password="second"):
@@ -160,12 +158,12 @@ def check_users(world):
     world.expect_said("migrate check", "add --user=root", status=1)
     expect("a login with the empty password", log_in(etcd, "root", ""), None)
     for issuer, other in ((ours, etcd), (etcd, ours)):
-        said = call(other, "kv/range", {"key": text("own")}, log_in(issuer, "root"))
+        said = call(other, "kv/range", {"key": b64("own")}, log_in(issuer, "root"))
         expect(f"{said} for a token of {issuer.name} is a result", "header" in said, True)
-    said = call(ours, "kv/txn", put_and_range("own", key=text("secret")), log_in(ours, "ann"))
+    said = call(ours, "kv/txn", put_and_range("own", key=b64("secret")), log_in(ours, "ann"))
     expect("a range without permission", said["message"], "etcdserver: permission denied")
     call(ours, "auth/disable", {}, log_in(ours, "root"))
-    wait_for("etcd serves guests", lambda: "header" in call(etcd, "kv/range", {"key": text("a")}))
+    wait_for("etcd serves guests", lambda: "header" in call(etcd, "kv/range", {"key": b64("a")}))
     expect("the refused put", etcd.get("own"), None)
     world.check_same()
 

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""What clients and monitors get from a member that has lost its quorum, or starts without one.
-
-    without_quorum_test.py --server PROGRAM --ctl PROGRAM
-"""
+"""What clients and monitors get from a member that has lost its quorum, or starts without one."""
 
 import contextlib
 import http.client
@@ -14,16 +10,20 @@ import subprocess
 import sys
 import tempfile
 
-from cluster_member import kept_in_sight, leader_of, make_members, start_all
-from grpc_calls import QUICK, Client, expect, failure_of, learn_messages
-from member import WAIT_SECONDS, free_port, text, wait_for
+from support.clients.grpc_calls import Client, failure_of, learn_messages
+from support.cluster import QUICK, kept_in_sight, leader_of, start_all
+from support.cluster_member import make_members
+from support.ctl import CTL
+from support.encoding import b64
+from support.ports import free_port
 from support.program import arguments
+from support.waiting import WAIT_SECONDS, expect, wait_for
 
 NO_LEADER = ("UNAVAILABLE", "etcdserver: no leader")
 HAS_LEADER = [("hasleader", "true")]
 GATEWAY_HAS_LEADER = {"Grpc-Metadata-hasleader": "true"}
 WATCH = {"create_request": {"key": b"k"}}
-WATCH_JSON = json.dumps({"create_request": {"key": text("k")}})
+WATCH_JSON = json.dumps({"create_request": {"key": b64("k")}})
 
 
 def send(port, method, path, body=None, headers=None):
@@ -49,13 +49,13 @@ def watch_over_websocket(member):
     return client.makefile("rb")
 
 
-def check_streams_end(member, client, others, ctl):
+def check_streams_end(member, client, others):
     """Kills the other members. Returns a watch that does not need a leader."""
     plain = client.stream("Watch/Watch", WATCH)
     strict = client.stream("Watch/Watch", WATCH, metadata=HAS_LEADER)
     gateway = send(member.port, "POST", "/v3/watch", WATCH_JSON, GATEWAY_HAS_LEADER).getresponse()
     websocket = watch_over_websocket(member)
-    with subprocess.Popen([ctl, f"--endpoints={member.url}", "watch", "k"], text=True,
+    with subprocess.Popen([CTL, f"--endpoints={member.url}", "watch", "k"], text=True,
                           stderr=subprocess.PIPE) as command:
         try:
             wait_for("five watches",
@@ -90,7 +90,7 @@ def abandon_writes(member, client):
         wait_for(f"{count} proposals wait",
                  lambda: member.metric("etcd_server_proposals_pending") == count)
 
-    put = json.dumps({"key": text("late/json")})
+    put = json.dumps({"key": b64("late/json")})
     expired = client.begin("KV/Put", {"key": b"late/deadline"}, timeout=0.2)
     expect("a put's deadline", failure_of(expired.result)[0], "DEADLINE_EXCEEDED")
     expect("a JSON put's deadline",
@@ -116,14 +116,14 @@ def abandon_writes(member, client):
     pending_is(0)
 
 
-def check_lost_quorum(members, ctl):
+def check_lost_quorum(members):
     member, *others = members
     client = Client(member)
     member.put("k", "old")
     # The very first key of v2 would wait for a read, and not as a proposal.
     expect("a key of version 2", fetch(member.port, "PUT", "/v2/keys/k?value=1")[0], 201)
     client.call("Lease/LeaseGrant", {"ID": 1, "TTL": 600})
-    plain = check_streams_end(member, client, others, ctl)
+    plain = check_streams_end(member, client, others)
     check_calls_fail(member, client)
     abandon_writes(member, client)
     start_all(others)
@@ -160,7 +160,7 @@ def check_start_without_quorum(members):
     member.spawn(f"--listen-metrics-urls=http://127.0.0.1:{monitor}")
     check_probes((monitor, member.port))
 
-    local = json.dumps({"key": text("k"), "serializable": True})
+    local = json.dumps({"key": b64("k"), "serializable": True})
     early = [send(member.port, "POST", "/v3/kv/range", local),
              send(member.port, "GET", "/v2/keys/")]
     expect("an early read with a deadline",
@@ -199,7 +199,7 @@ def main():
                                "--client-threads=1")
         with kept_in_sight(members):
             start_all(members)
-            check_lost_quorum(members, args.ctl)
+            check_lost_quorum(members)
             check_start_without_quorum(members)
             check_stop_before_ready(members)
     print("nobody was left waiting")

@@ -1,21 +1,17 @@
-#!/usr/bin/python3 -B
-"""The leader's process ends, and the others elect a successor without an election timeout.
-
-    dead_leader_test.py --server PROGRAM
-"""
+"""The leader's process ends, and the others elect a successor without an election timeout."""
 
 import contextlib
 import signal
 import sys
 import tempfile
 
-from cluster_clients import Crowd
-from cluster_member import ClusterMember, kept_in_sight, leader_of
-from member import wait_for
 from patient_cluster import (ELECTION_SECONDS, FLAGS, SOONER_SECONDS, await_successor, expect,
                              finish, grow, others_than, term_of)
+from support.clients.cluster_clients import Crowd
+from support.cluster import kept_in_sight, leader_of
+from support.cluster_member import ClusterMember
 from support.program import arguments
-from support.waiting import paused
+from support.waiting import paused, wait_for
 
 LEASE_SECONDS = 600
 

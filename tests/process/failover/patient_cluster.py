@@ -1,12 +1,11 @@
 """A cluster whose members wait 50 s for a silent leader. The tests wait only 30 s for a new leader,
 so a member that waited for the election timeout would fail them."""
 
-import base64
-
-from cluster_clients import PREFIX
-from cluster_member import await_same_hash, change_members, leader_of
-from member import text, wait_for
-from support.waiting import expect
+from support.clients.cluster_clients import PREFIX
+from support.cluster import leader_of
+from support.cluster_member import await_same_hash, change_members
+from support.encoding import b64, revisions_of
+from support.waiting import expect, wait_for
 
 ELECTION_SECONDS = 50
 SOONER_SECONDS = 30
@@ -46,10 +45,9 @@ def await_successor(followers, term):
 def finish(crowd, members):
     """Checks that no acknowledged write is lost, and that all members agree."""
     def stored():
-        found = members[0].ask("kv/range", {"key": text(PREFIX), "keys_only": True,
-                                            "range_end": text(PREFIX[:-1] + "0")})
-        return {base64.b64decode(pair["key"]).decode(): int(pair["mod_revision"])
-                for pair in found["kvs"]}
+        found = members[0].ask("kv/range", {"key": b64(PREFIX), "keys_only": True,
+                                            "range_end": b64(PREFIX[:-1] + "0")})
+        return revisions_of(found)
 
     crowd.finish(stored)
     await_same_hash(members)

@@ -1,8 +1,5 @@
-#!/usr/bin/python3 -B
 """Members on machines of their own, under load. One link that refuses connections causes no
 election. If a majority's links do, or the leader's process ends, the majority elects at once.
-
-    refused_links_test.py --server PROGRAM
 
 Skipped where the system allows no networks in namespaces.
 """
@@ -13,10 +10,11 @@ import sys
 import tempfile
 import urllib.parse
 
-from cluster_clients import Crowd
-from cluster_member import await_same_hash, kept_in_sight, leader_of
-from cluster_network import Machine, make_networks, run_inside
 from patient_cluster import FLAGS, await_successor, expect, finish, grow, others_than, term_of
+from support.clients.cluster_clients import Crowd
+from support.cluster import kept_in_sight, leader_of
+from support.cluster_member import await_same_hash
+from support.cluster_network import Machine, make_networks, run_inside
 from support.program import arguments
 
 SUSPICION = "the leader's process seems to have exited"

@@ -1,8 +1,7 @@
-#!/usr/bin/python3 -B
 """One member of three is etcd. Writes are applied once whichever kind of leader fails, and none
 fails with a leader of Quorate. etcd ignores a pinned proposal that was meant for its predecessor.
 
-    waiting_beside_etcd_test.py --server PROGRAM [--other PROGRAM]
+    scripts/test tests/process/failover/waiting_beside_etcd_test.py [--other PROGRAM]
 
 --other   takes the place of etcd, for example an earlier release
 
@@ -14,12 +13,12 @@ import http.client
 import sys
 import tempfile
 
-from cluster_member import ClusterMember, kept_in_sight, start_all
-from member import Wrong, wait_for
 from patient_cluster import term_of
-from support.cluster import lead
+from support.cluster import kept_in_sight, lead, start_all
+from support.cluster_member import ClusterMember
 from support.etcd import require
 from support.program import arguments
+from support.waiting import Wrong, wait_for
 from waiting_clients import (await_successor, check_applied_once, check_no_failure, frozen, load,
                              write, write_much)
 

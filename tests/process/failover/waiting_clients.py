@@ -5,8 +5,8 @@ import base64
 import contextlib
 import threading
 
-from member import Wrong, text, wait_for
-from support.waiting import paused
+from support.encoding import b64
+from support.waiting import Wrong, paused, wait_for
 
 PREFIX = "once/"
 
@@ -86,7 +86,7 @@ def check_no_failure(clients):
 
 
 def check_applied_once(member, clients):
-    everything = {"key": text(PREFIX), "range_end": text(PREFIX[:-1] + "0"), "keys_only": True}
+    everything = {"key": b64(PREFIX), "range_end": b64(PREFIX[:-1] + "0"), "keys_only": True}
     versions = {base64.b64decode(pair["key"]).decode()[len(PREFIX):]: int(pair["version"])
                 for pair in member.ask("kv/range", everything)["kvs"]}
     if twice := [name for name, version in versions.items() if version != 1]:

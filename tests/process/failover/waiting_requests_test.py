@@ -1,17 +1,14 @@
-#!/usr/bin/python3 -B
 """The leader of three is killed, and then the next one is frozen. No request fails at the other
-two members, and each write is applied once.
-
-    waiting_requests_test.py --server PROGRAM
-"""
+two members, and each write is applied once."""
 
 import sys
 import tempfile
 
-from cluster_member import kept_in_sight, leader_of, make_members, start_all
-from member import Wrong
+from support.clients.v2_client import ask
+from support.cluster import kept_in_sight, leader_of, start_all
+from support.cluster_member import make_members
 from support.program import arguments
-from v2_client import ask, expect
+from support.waiting import Wrong, expect
 from waiting_clients import (await_progress, check_applied_once, check_no_failure, frozen, load,
                              read, write, write_much)
 

@@ -1,8 +1,7 @@
-#!/usr/bin/python3 -B
 """Other activity on a server's machine harms neither its data nor its responses: a sqlite3 shell, a
 backup, a compaction, clients that poll.
 
-    beside_test.py --server PROGRAM [--only WORD]
+    scripts/test tests/process/faults/beside_test.py [--only WORD]
 """
 
 import http.client
@@ -12,8 +11,10 @@ import sys
 import tempfile
 import time
 
-from member import MEGABYTE, Member, Wrong, text, wait_for
+from support.encoding import b64, key_value
+from support.member import MEGABYTE, Member
 from support.program import arguments
+from support.waiting import Wrong, wait_for
 
 
 # ---- Cases
@@ -63,8 +64,8 @@ def writes_go_on_while_a_shell_holds_the_lock(member):
 
 def clients_that_poll_a_lock_fill_nothing(member):
     member.put("lock", "taken")
-    compare = {"key": text("lock"), "target": "VALUE", "value": text("free")}
-    put = {"request_put": {"key": text("lock"), "value": text("x" * 100_000)}}
+    compare = {"key": b64("lock"), "target": "VALUE", "value": b64("free")}
+    put = {"request_put": key_value("lock", "x" * 100_000)}
     memory = member.memory()
     for _ in range(1000):
         member.ask("kv/txn", {"compare": [compare], "success": [put]})

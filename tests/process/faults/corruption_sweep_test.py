@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """Corrupts each page of a member's files in turn, and compares all responses with a model.
 
 A case has the name SETUP/STATE/FILE/PAGE/FAULT. Without options, a seeded sample runs.
@@ -46,10 +45,11 @@ import shutil
 import sys
 import tempfile
 
-from support.program import arguments, enter_namespaces, skip
+from support.namespaces import enter_namespaces, enter_own_network
+from support.program import arguments, skip
 from sweep.client import Failure
 from sweep.cluster import ClusterCase
-from sweep.machine import build_failing_read, enter_own_network
+from sweep.machine import build_failing_read
 from sweep.pages import (BACKEND, BACKEND_WAL, FAULTS, INDEX, NO_FAULT, READ_ERROR, Page, corrupted,
                          pages_of)
 from sweep.single import SingleCase
@@ -189,7 +189,7 @@ def main():
     with open(os.path.join(options.directory, "stores"), "wb") as file:
         pickle.dump(stores, file)
     print(f"the server logs are in {options.directory}; to repeat one case:\n"
-          f"PYTHONPATH={os.environ.get('PYTHONPATH', '')} {sys.argv[0]} --server {options.server} "
+          f"scripts/test {os.path.abspath(sys.argv[0])} --server {options.server} "
           f"--ctl {options.ctl} --seed {options.seed} --stores {file.name} "
           f"--only '^{failed[0].name}$'")
     return 1

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """A value in which the disk has flipped a bit is never served, sent to a member or backed up.
 Neither is a backend that lacks rows."""
 
@@ -9,13 +8,13 @@ import os
 import pathlib
 import subprocess
 
-from cluster_member import check_everywhere, leader_of
-from member import Wrong, text, wait_for
-from member_case import MemberCase, main
-from support.cluster import lead
-from support.program import take_program
+from support.cases.member_case import MemberCase, main
+from support.cluster import lead, leader_of
+from support.cluster_member import check_everywhere
+from support.ctl import run_ctl
+from support.encoding import b64
+from support.waiting import Wrong, wait_for
 
-CTL = take_program("--ctl")
 PAIRS = {"short": "a short value", "long": "x" * 9000 + "a long value", "sound": "another one"}
 DATA_LOSS = '"code":15'
 MISMATCH = "does not match its checksum"
@@ -24,8 +23,7 @@ ACCEPT = "UPDATE meta SET value = 'accept' WHERE key = 'quorate_moment'"
 
 
 def ctl(*words, api="3"):
-    return subprocess.run([CTL, *words], capture_output=True, text=True, check=False,
-                          env={**os.environ, "ETCDCTL_API": api})
+    return run_ctl(*words, variables={"ETCDCTL_API": api})
 
 
 def flip_in_place(member, words):
@@ -79,7 +77,7 @@ class FlippedBit(MemberCase):
                 member.start_corrupt()
                 self.assertRaisesRegex(Wrong, DATA_LOSS, member.get, key)
                 self.assertRaisesRegex(Wrong, DATA_LOSS, member.ask, "kv/range",
-                                       {"key": text("a"), "range_end": text("z")})
+                                       {"key": b64("a"), "range_end": b64("z")})
                 self.assertEqual(member.get("sound"), PAIRS["sound"])
                 save = [f"--endpoints={member.url}", "snapshot", "save", self.path("backup.db")]
                 self.assertIn(MISMATCH, ctl(*save).stderr)
@@ -108,7 +106,7 @@ class FlippedBit(MemberCase):
         corrupt(single, "lease = 4")
         single.start_corrupt()
         single.put("later", "than the deletion of keys without a lease")
-        found = single.ask("kv/range", {"key": text("short"), "count_only": True})
+        found = single.ask("kv/range", {"key": b64("short"), "count_only": True})
         self.assertEqual(found.get("count"), "1")
         changes = ("lease = 4", "deleted = 1", "key = CAST('shord' AS BLOB)")
         for member, change in zip(self.filled("abc"), changes):

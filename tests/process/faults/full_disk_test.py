@@ -1,23 +1,20 @@
-#!/usr/bin/python3 -B
 """A server on a full tmpfs, ext4 or XFS serves reads, deletes and compacts, starts again, and
-accepts puts as soon as there is space. Meanwhile `status` reports the disk.
-
-    full_disk_test.py --server PROGRAM --ctl PROGRAM [unittest's arguments]
-"""
+accepts puts as soon as there is space. Meanwhile `status` reports the disk."""
 
 import os
 import shutil
 from signal import SIGKILL, SIGTERM
 
-from cluster_member import findings_at, form
-from member import MEGABYTE, Wrong, text, wait_for
-from small_disk import (SmallDiskCase, await_reserve, fill, give_space_back, main, take_space,
-                        takes_puts)
-from support.program import take_program
+from support.cases.small_disk import (SmallDiskCase, await_reserve, fill, give_space_back, main,
+                                      take_space, takes_puts)
+from support.cluster import form
+from support.ctl import findings_at
+from support.encoding import b64
+from support.member import MEGABYTE
+from support.waiting import Wrong, wait_for
 
-CTL = take_program("--ctl")
 VALUE = "v" * 100_000
-ALL = {"key": text("k"), "range_end": text("l")}
+ALL = {"key": b64("k"), "range_end": b64("l")}
 CAPACITY = 75 * MEGABYTE
 
 
@@ -53,10 +50,10 @@ class Tmpfs(SmallDiskCase):
         for signal in (SIGTERM, SIGTERM, SIGTERM, SIGKILL, SIGKILL, SIGTERM):
             self.restart(member, signal)
         wait_for("status reports the disk",
-                 lambda: findings_at(CTL, member) == {("failing", "disk")})
+                 lambda: findings_at(member) == {("failing", "disk")})
         give_space_back(member)
         wait_for("puts are taken again", lambda: takes_puts(member))
-        wait_for("status reports nothing", lambda: not findings_at(CTL, member))
+        wait_for("status reports nothing", lambda: not findings_at(member))
         await_reserve(member)
         member.stop()
         self.assertNotIn("LOCK", os.listdir(member.directory))

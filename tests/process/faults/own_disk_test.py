@@ -1,17 +1,16 @@
-#!/usr/bin/python3 -B
 """A member does not fill its own disk with a backlog, and gets out of a disk that is full of one.
-
-    own_disk_test.py --server PROGRAM
 """
 
 import contextlib
 import os
 import subprocess
 
-from cluster_member import await_same_hash, form, start_all
-from member import MEGABYTE, Wrong, wait_for
-from small_disk import SmallDiskCase, await_reserve, fill, give_space_back, main, takes_puts
-from support.cluster import lead
+from support.cases.small_disk import (SmallDiskCase, await_reserve, fill, give_space_back, main,
+                                      takes_puts)
+from support.cluster import form, lead, start_all
+from support.cluster_member import await_same_hash
+from support.member import MEGABYTE
+from support.waiting import Wrong, wait_for
 
 VALUE = b"v" * MEGABYTE
 

@@ -1,20 +1,17 @@
-#!/usr/bin/python3 -B
 """quoratectl gets past an address that drops packets, and keeps its timeout despite a silent name
 server.
-
-    silent_network_test.py --server PROGRAM --ctl PROGRAM
 
 Runs in namespaces of its own, with its own loopback interface, /etc/hosts and name server. Skipped
 where the system does not allow that.
 """
 
 import socket
-import subprocess
 import sys
 import time
 import unittest
 
-import own_names
+from support import own_names
+from support.ctl import run_ctl
 from support.program import take_program
 from support.server import Server
 
@@ -44,8 +41,8 @@ class SilentNetworkTest(unittest.TestCase):
         cls.server = Server(SERVER, own_names.folder(), "a")
         cls.server.url = f"http://{GOOD}:{PORT}"
         cls.server.spawn()
-        done, _ = cls.run_ctl("--command-timeout=60s", f"--endpoints={GOOD}:{PORT}", "put", "key",
-                              "value")
+        done, _ = cls.timed_ctl("--command-timeout=60s", f"--endpoints={GOOD}:{PORT}", "put", "key",
+                                "value")
         if done.returncode != 0:
             raise AssertionError(done.stderr)
 
@@ -57,15 +54,14 @@ class SilentNetworkTest(unittest.TestCase):
             each.close()
 
     @staticmethod
-    def run_ctl(*words):
+    def timed_ctl(*words):
         """Returns the finished process and the seconds that it took."""
         began = time.monotonic()
-        done = subprocess.run([CTL, *words], capture_output=True, text=True,
-                              check=False)
+        done = run_ctl(*words)
         return done, time.monotonic() - began
 
     def test_an_address_that_drops_packets_is_not_the_last_one_to_be_tried(self):
-        done, _ = self.run_ctl(f"--endpoints=db1:{PORT}", "get", "key")
+        done, _ = self.timed_ctl(f"--endpoints=db1:{PORT}", "get", "key")
         self.assertEqual((done.stdout, done.returncode), ("key\nvalue\n", 0), done.stderr)
 
     def test_a_silent_name_server_costs_no_more_than_the_time_given(self):
@@ -81,18 +77,19 @@ class SilentNetworkTest(unittest.TestCase):
                  "dns lookup errors: no response within 500ms"),
         ):
             with self.subTest(words=words):
-                done, seconds = self.run_ctl(*words)
+                done, seconds = self.timed_ctl(*words)
                 self.assertEqual(done.returncode, status, done.stderr)
                 self.assertIn("Error: " + error, done.stderr)
                 self.assertLess(seconds, DNS_SECONDS)
 
     def test_a_lookup_without_a_response_is_named_as_the_cause(self):
-        done, _ = self.run_ctl(f"--endpoints=nowhere.test:{PORT}", "--command-timeout=500ms",
-                               "get", "key")
+        done, _ = self.timed_ctl(f"--endpoints=nowhere.test:{PORT}", "--command-timeout=500ms",
+                                 "get", "key")
         self.assertIn(f"cannot reach nowhere.test:{PORT}: lookup nowhere.test: no response so far",
                       done.stderr)
 
 
 if __name__ == "__main__":
-    SERVER, CTL = take_program("--server"), take_program("--ctl")
+    SERVER = take_program("--server")
+    take_program("--ctl")
     sys.exit(own_names.run_inside(unittest.main))

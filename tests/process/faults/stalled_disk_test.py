@@ -1,21 +1,18 @@
-#!/usr/bin/python3 -B
 """The disk under a leader's log stalls while the leader keeps running. The leader transfers
 leadership and writes go on. Once its disk works again, it catches up with the others.
-A disk that is only slow shows in the histograms of etcd's alerts. `status` reports a stall.
-
-    stalled_disk_test.py --server PROGRAM --ctl PROGRAM
-"""
+A disk that is only slow shows in the histograms of etcd's alerts. `status` reports a stall."""
 
 import contextlib
 import sys
 import tempfile
 import urllib.request
 
-from cluster_member import (await_same_hash, check_everywhere, findings_at, kept_in_sight,
-                            leader_of, make_members, start_all)
-from member import Wrong, wait_for
-from slow_disk import delayed_syncs, is_strace_allowed
+from support.cluster import kept_in_sight, leader_of, start_all
+from support.cluster_member import await_same_hash, check_everywhere, make_members
+from support.ctl import findings_at
 from support.program import arguments, skip
+from support.slow_disk import delayed_syncs, is_strace_allowed
+from support.waiting import Wrong, wait_for
 
 
 def run(members, directory):
@@ -57,12 +54,12 @@ def run_slowly(member, directory):
         raise Wrong("the log's syncs do not count as slow")
 
 
-def run_alone(member, directory, ctl):
+def run_alone(member, directory):
     """A single server has no successor, and goes on serving reads."""
     with delayed_syncs(member, directory, "600s"):
         with contextlib.suppress(Wrong, OSError):
             member.another_connection().put("a", "c")
-        wait_for("status reports the disk", lambda: ("failing", "disk") in findings_at(ctl, member),
+        wait_for("status reports the disk", lambda: ("failing", "disk") in findings_at(member),
                  pause=0.5)
 
 
@@ -77,7 +74,7 @@ def main():
         single = make_members(args.server, directory, "d")
         with kept_in_sight(single):
             run_slowly(single[0], directory)
-            run_alone(single[0], directory, args.ctl)
+            run_alone(single[0], directory)
     return 0
 
 

@@ -1,8 +1,7 @@
-#!/usr/bin/python3 -B
 """v2 when things go wrong: the server is killed under load, or with TTLs and watchers
 pending; watchers hang up; values are binary.
 
-    v2_faults_test.py --server PROGRAM --ctl PROGRAM [--seed N] [--rounds N]
+    scripts/test tests/process/faults/v2_faults_test.py [--seed N] [--rounds N]
 """
 
 import concurrent.futures
@@ -12,12 +11,13 @@ import json
 import os
 import random
 import shutil
-import subprocess
 import tempfile
 
-from member import Member, wait_for
+from support.clients.v2_client import ask, ask_on, begin, connect, statistics
+from support.ctl import ctl_output
+from support.member import Member
 from support.program import arguments
-from v2_client import ask, ask_on, begin, connect, expect, statistics
+from support.waiting import expect, wait_for
 
 WRITERS = 40  # so many that the server batches them in two halves
 ALL_BYTES = bytes(range(256))
@@ -88,7 +88,7 @@ def check_hang_ups(member):
     last.close()
 
 
-def check_any_bytes(member, ctl, directory):
+def check_any_bytes(member, directory):
     """JSON cannot show arbitrary bytes, so prevValue checks that they have survived."""
     key = b"/bytes/" + ALL_BYTES.replace(b"/", b"")
     ask(member, "PUT", key, value=ALL_BYTES)
@@ -96,12 +96,10 @@ def check_any_bytes(member, ctl, directory):
     member.start()
     ask(member, "PUT", key, value=ALL_BYTES[::-1], prevValue=ALL_BYTES)
     snapshot = os.path.join(directory, "snapshot.db")
-    subprocess.run([ctl, f"--endpoints=127.0.0.1:{member.port}", "snapshot", "save", snapshot],
-                   check=True, capture_output=True)
+    ctl_output(f"--endpoints=127.0.0.1:{member.port}", "snapshot", "save", snapshot)
     member.kill()
     shutil.rmtree(member.directory)
-    subprocess.run([ctl, "snapshot", "restore", snapshot, f"--data-dir={member.directory}"],
-                   check=True, capture_output=True)
+    ctl_output("snapshot", "restore", snapshot, f"--data-dir={member.directory}")
     member.start()
     ask(member, "DELETE", key, prevValue=ALL_BYTES[::-1])
 
@@ -113,7 +111,7 @@ def main():
             check_kills(member, random.Random(args.seed), args.rounds)
             check_pending(member)
             check_hang_ups(member)
-            check_any_bytes(member, args.ctl, directory)
+            check_any_bytes(member, directory)
 
 
 if __name__ == "__main__":

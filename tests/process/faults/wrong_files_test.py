@@ -1,12 +1,11 @@
-#!/usr/bin/python3 -B
 """A data directory that a person or a disk has changed is refused with the next step."""
 
 import glob
 import os
 import shutil
 
-from member import Wrong, text, wait_for
-from member_case import MemberCase, main, stop
+from support.cases.member_case import MemberCase, main, stop
+from support.waiting import Wrong, wait_for
 
 NEXT_STEP = "restore a snapshot"
 EDITS = {
@@ -68,7 +67,7 @@ class WrongFiles(MemberCase):
         member.sqlite("UPDATE revisions SET lease = 77, checksum = NULL")
         member.start()
         try:
-            member.ask("kv/put", {"key": text("key"), "value": text("new"), "ignore_lease": True})
+            member.put("key", "new", ignore_lease=True)
         except Wrong as refusal:
             # The leader deletes such a key, and may have been first.
             self.assertIn("key not found", str(refusal))

@@ -1,16 +1,13 @@
-#!/usr/bin/python3 -B
-"""The leader promotes a learner that was added with the header quorate-auto-promote.
-
-    auto_promote_test.py --server PROGRAM
-"""
+"""The leader promotes a learner that was added with the header quorate-auto-promote."""
 
 import contextlib
 import http.client
 import json
 
-from cluster_member import await_same_hash, leader_of, start_all
-from member import WAIT_SECONDS, Wrong, wait_for
-from member_case import MemberCase, main, stop
+from support.cases.member_case import MemberCase, main, stop
+from support.cluster import leader_of, start_all
+from support.cluster_member import await_same_hash
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 
 def add_learner(through, member, headers):

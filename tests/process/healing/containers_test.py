@@ -1,8 +1,5 @@
-#!/usr/bin/python3 -B
 """Runs the command lines of scripts/packaging/statefulset.yaml and compose.yaml under load, with a
 wipe and a fourth member.
-
-    containers_test.py --server PROGRAM --ctl PROGRAM [unittest's arguments]
 
 This program plays the container runtime. Each start has namespaces of its own: a new address, a
 host name, the volume at the image's path, the image's variables, and the server as process 1. A
@@ -24,19 +21,21 @@ import threading
 
 import yaml
 
-import cluster_network
-from cluster_network import ip
-from container_hosts import Hosts
-from member import WAIT_SECONDS, text, wait_for
-from member_case import MemberCase, main
-from support.program import take_program
+from support import cluster_network
+from support.cases.member_case import MemberCase, main
+from support.cluster_network import ip
+from support.container_hosts import Hosts
+from support.ctl import CTL, ctl_output
+from support.encoding import b64
+from support.namespaces import unshare
+from support.waiting import WAIT_SECONDS, wait_for
 
 PACKAGING = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../scripts/packaging")
 VOLUME = "/var/lib/quorate"
 NAMESPACE = "shop"
 ADDRESSES = (f"10.9.1.{number}" for number in itertools.count(1))
 # Waits for the network, and then becomes the server.
-ENTRY = f'echo; read -r _; hostname "$1" && mount --bind "$2" {VOLUME} && shift 2 && exec "$@"'
+ENTRY = f'echo; read -r _ || :; hostname "$1"; mount --bind "$2" {VOLUME}; shift 2; exec "$@"'
 
 
 def packaged(name):
@@ -59,15 +58,15 @@ class Container:
 
     def restore(self, command, snapshot):
         """Runs a command line of quoratectl on the empty volume."""
-        subprocess.run(["unshare", "--mount", "--uts", "sh", "-c", ENTRY, "sh", self.name,
+        subprocess.run([*unshare("--mount", "--uts", script=ENTRY), self.name,
                         self._volume, *command], input=b"\n" + snapshot, check=True)
 
     def start(self):
         image = dict(re.findall(r"((?:QUORATE|ETCD)_\w+)=(\S+)", packaged("Containerfile")))
         with open(self._log, "ab") as log:
             self._process = subprocess.Popen(
-                ["unshare", "--net", "--uts", "--mount", "--pid", "--fork", "--kill-child",
-                 "sh", "-c", ENTRY, "sh", self.name, self._volume, *self._command],
+                [*unshare("--net", "--uts", "--mount", "--pid", "--fork", "--kill-child",
+                          script=ENTRY), self.name, self._volume, *self._command],
                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log,
                 env={**os.environ, **image, "RESOLV_MULTI": "on"})
         self._process.stdout.readline()
@@ -154,7 +153,7 @@ class Load(threading.Thread):
         for number, container in enumerate(itertools.cycle(self._containers)):
             if self._is_over.wait(0.01):
                 return
-            key = text(f"load/{number}")
+            key = b64(f"load/{number}")
             if container.request("/v3/kv/put", {"key": key}) is not None:
                 self.acknowledged.append(key)
 
@@ -183,7 +182,6 @@ def await_voters(containers):
 
 class Containers(MemberCase):
     hosts = None
-    ctl = ""
 
     def follow_life(self, containers, live=(2379, "/livez"), ready=(2379, "/readyz")):
         """The last container is the one that scales the cluster up."""
@@ -225,7 +223,7 @@ class Containers(MemberCase):
         self.assertEqual([name for name in before if before[name] != after[name]], [first.name])
         for container in containers:
             wait_for("it is ready", lambda: container.passes(ready))
-            found = container.ask("kv/range", {"key": text("load/"), "range_end": text("load0")})
+            found = container.ask("kv/range", {"key": b64("load/"), "range_end": b64("load0")})
             self.assertLessEqual(set(load.acknowledged), {each["key"] for each in found["kvs"]})
 
     def restore_first_pod(self, pods):
@@ -233,13 +231,13 @@ class Containers(MemberCase):
         self.assertEqual(claim["metadata"]["name"], f"data-{pods[0].name}")
         spec, = pod["spec"]["containers"]
         self.assertEqual([each["mountPath"] for each in spec["volumeMounts"]], [VOLUME])
-        everything = {"key": text("load/"), "range_end": text("load0")}
+        everything = {"key": b64("load/"), "range_end": b64("load0")}
         before = pods[0].ask("kv/range", everything)["kvs"]
-        snapshot = subprocess.run([self.ctl, f"--endpoints={pods[0].address}:2379", "snapshot",
-                                   "save", "-"], stdout=subprocess.PIPE, check=True).stdout
+        snapshot = ctl_output(f"--endpoints={pods[0].address}:2379", "snapshot", "save", "-",
+                              text=False)
         for each in pods:
             each.wipe()
-        pods[0].restore([self.ctl, *spec["command"][1:]], snapshot)
+        pods[0].restore([CTL, *spec["command"][1:]], snapshot)
         for each in pods[:3]:
             each.start()
         await_voters(pods[:3])
@@ -286,15 +284,14 @@ class Containers(MemberCase):
                       for name, service in services.items()]
         self.follow_life(containers)
         for words in ("user add root:secret", "user grant-role root root", "auth enable"):
-            self.assertEqual(containers[0].run_beside([self.ctl, *words.split()]), 0)
+            self.assertEqual(containers[0].run_beside([CTL, *words.split()]), 0)
         _, program, *check = services["quorate1"]["healthcheck"]["test"]
         self.assertEqual(program, "quoratectl")
         wait_for("the health check passes with authentication on",
-                 lambda: containers[0].run_beside([self.ctl, *check]) == 0)
+                 lambda: containers[0].run_beside([CTL, *check]) == 0)
 
 
 def inside():
-    Containers.ctl = take_program("--ctl")
     cluster_network.make_networks()
     subprocess.run(["mount", "-t", "tmpfs", "tmpfs", os.path.dirname(VOLUME)], check=True)
     os.mkdir(VOLUME)

@@ -1,7 +1,4 @@
-#!/usr/bin/python3 -B
 """New members find each other through a discovery service, by both of etcd's protocols.
-
-    discovery_service_test.py --server PROGRAM
 
 The etcd in QUORATE_PEERS takes part in the protocols that it knows: v2 up to 3.6, v3 from 3.6 on.
 """
@@ -14,16 +11,19 @@ import select
 import shutil
 import signal
 import socket
-import subprocess
 import threading
 import urllib.parse
 
-from cluster_member import check_everywhere, start_all
-from member import WAIT_SECONDS, free_port, text, wait_for
-from member_case import MemberCase, lines_of, main, stop
+from support.cases.member_case import MemberCase, lines_of, main, stop
 from support.certificates import issue, make_ca
+from support.clients.v2_client import ask
+from support.cluster import start_all
+from support.cluster_member import check_everywhere
+from support.encoding import b64
 from support.etcd import ETCD, etcd_version
-from v2_client import ask
+from support.namespaces import can_unshare, unshare
+from support.ports import free_port
+from support.waiting import WAIT_SECONDS, wait_for
 
 WAITING = "waiting for peers from discovery service"
 RETRY = "retry connecting to discovery service"
@@ -169,8 +169,8 @@ class V3(BothProtocols, Case):
                 "--discovery-token=blue", "--discovery-request-timeout=2s"]
 
     def registered(self):
-        found = self.service.ask("kv/range", {"key": text("/_etcd/registry/blue/members/"),
-                                              "range_end": text("/_etcd/registry/blue/members0")})
+        found = self.service.ask("kv/range", {"key": b64("/_etcd/registry/blue/members/"),
+                                              "range_end": b64("/_etcd/registry/blue/members0")})
         return {base64.b64decode(pair["key"]).decode().rpartition("/")[2]:
                 base64.b64decode(pair["value"]).decode() for pair in found["kvs"]}
 
@@ -248,11 +248,11 @@ class V3(BothProtocols, Case):
         self.assertNotIn("keepalive ping failed", without.log())
 
     def test_process_1_of_a_container_ends_on_request(self):
-        unshare = ["unshare", "--map-root-user", "--pid", "--fork", "--kill-child"]
-        if subprocess.run([*unshare, "true"], capture_output=True, check=False).returncode != 0:
+        options = ["--map-root-user", "--pid", "--fork", "--kill-child"]
+        if not can_unshare(*options):
             self.skipTest("no namespaces here")
         member = self.newcomer("a", *self.token(2))
-        member.spawn(through=unshare)
+        member.spawn(through=unshare(*options))
         member.await_line(WAITING)
         outer = member.process.pid
         with open(f"/proc/{outer}/task/{outer}/children", encoding="ascii") as children:
@@ -281,7 +281,7 @@ class Proxy(http.server.BaseHTTPRequestHandler):
     do_PUT = do_GET
 
     def relay(self, to_service, to_client):
-        if self.headers["Proxy-Authorization"] != "Basic " + text("ann:a@b"):
+        if self.headers["Proxy-Authorization"] != "Basic " + b64("ann:a@b"):
             return self.send_error(407)
         self.server.seen.append(self.requestline)
         with socket.create_connection(("127.0.0.1", self.server.service)) as service:

@@ -1,19 +1,15 @@
-#!/usr/bin/python3 -B
-"""etcd's own grpc-proxy and v2 proxy work in front of a member.
-
-    etcd_proxies_test.py --server PROGRAM
-"""
+"""etcd's own grpc-proxy and v2 proxy work in front of a member."""
 
 import contextlib
 import json
 import subprocess
 import types
 
-from member import WAIT_SECONDS, free_port, wait_for
-from member_case import MemberCase, main
+from support.cases.member_case import MemberCase, main
+from support.clients.v2_client import ask, begin
 from support.etcd import ETCD, etcd_version, require
-from support.waiting import wait_for_listener
-from v2_client import ask, begin
+from support.ports import free_port
+from support.waiting import WAIT_SECONDS, wait_for, wait_for_listener
 
 
 class Proxies(MemberCase):

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""Machines with --bootstrap-expect on the loopback interface: what they wait for and refuse.
-
-    founding_test.py --server PROGRAM [unittest's arguments]
-"""
+"""Machines with --bootstrap-expect on the loopback interface: what they wait for and refuse."""
 
 import contextlib
 import http.client
@@ -14,10 +10,11 @@ import shutil
 import signal
 import threading
 
-from cluster_member import check_everywhere, start_all
-from member import WAIT_SECONDS, Wrong, wait_for
-from member_case import MemberCase, lines_of, main
+from support.cases.member_case import MemberCase, lines_of, main
 from support.certificates import issue, make_ca
+from support.cluster import start_all
+from support.cluster_member import check_everywhere
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 WAITING, MISTAKE = "waiting for the other machines", "cannot bootstrap or join a cluster"
 

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""--join into a cluster with authentication, and with TLS.
-
-    join_access_test.py --server PROGRAM
-"""
+"""--join into a cluster with authentication, and with TLS."""
 
 import json
 import os
@@ -10,9 +6,9 @@ import ssl
 from unittest import mock
 
 from joining import JoinCase, await_reason, wipe
-from member import wait_for
-from member_case import main
+from support.cases.member_case import main
 from support.certificates import issue, make_ca
+from support.waiting import wait_for
 
 PASSWORD = "open-sesame"
 

@@ -1,23 +1,21 @@
-#!/usr/bin/python3 -B
 """Machines with networks of their own join by a DNS name while clients write, read and watch. One
 loses its disk. Another claims the name of a member that it cannot reach, and must leave it alone.
-Then the leader is stopped, and a member is replaced.
-
-    join_network_test.py --server PROGRAM --ctl PROGRAM
-"""
+Then the leader is stopped, and a member is replaced."""
 
 import os
 import subprocess
 import sys
 import tempfile
 
-from cluster_clients import Crowd, stored_keys
-from cluster_member import await_same_hash, kept_in_sight, leader_of
-from cluster_network import Machine, ip, make_networks, run_inside
 from joining import await_serving, await_voters, ids_at, reasons_of, wipe
-from member import WAIT_SECONDS, Wrong
-from member_case import QUICK
+from support.cases.member_case import QUICK
+from support.clients.cluster_clients import Crowd, stored_keys
+from support.cluster import kept_in_sight, leader_of
+from support.cluster_member import await_same_hash
+from support.cluster_network import Machine, ip, make_networks, run_inside
+from support.ctl import CTL, ctl_output, endpoints
 from support.program import arguments
+from support.waiting import WAIT_SECONDS, Wrong
 
 # The name also stands for the joining machines, and for one that does not exist.
 HOSTS = "127.0.0.1 localhost\n" + "".join(f"10.9.2.{n} db.test\n" for n in (9, 3, 2, 1))
@@ -57,18 +55,18 @@ def claim_name(a, b, twin):
         raise Wrong("the twin has changed the members")
 
 
-def stop_and_replace(ctl, members, new, crowd):
+def stop_and_replace(members, new, crowd):
     a, b, c = members
     leader = leader_of(members)
     leader.stop()
     crowd.await_writes()
     leader.start()
-    command = [ctl, f"--endpoints={a.url},{c.url}", "member", "replace", b.name, new.name]
-    with subprocess.Popen(command, stdout=subprocess.PIPE) as interrupted:
+    words = [endpoints(a, c), "member", "replace", b.name, new.name]
+    with subprocess.Popen([CTL, *words], stdout=subprocess.PIPE) as interrupted:
         interrupted.stdout.readline()
         interrupted.kill()
     new.spawn()
-    subprocess.run(command, check=True, timeout=3 * WAIT_SECONDS)
+    ctl_output(*words, timeout=3 * WAIT_SECONDS)
     await_voters(a, [a.name, c.name, new.name])
     await_serving(a, c, new)
 
@@ -101,7 +99,7 @@ def main():
             crowd.await_writes()
             await_serving(a, b, c)
             claim_name(a, b, twin)
-            stop_and_replace(options.ctl, [a, b, c], e, crowd)
+            stop_and_replace([a, b, c], e, crowd)
 
             crowd.await_writes()
             print(f"{crowd.finish(lambda: stored_keys(e))} keys")

@@ -1,17 +1,14 @@
-#!/usr/bin/python3 -B
-"""Machines enter a cluster with --join: new ones, wiped ones, and interrupted ones.
-
-    join_test.py --server PROGRAM
-"""
+"""Machines enter a cluster with --join: new ones, wiped ones, and interrupted ones."""
 
 import os
 import signal
 
-from cluster_member import await_same_hash, change_members, check_everywhere, leader_of
 from joining import JoinCase, await_reason, await_serving, await_voters, ids_at, members_at, wipe
-from member import WAIT_SECONDS, Wrong
-from member_case import lines_of, main, stop
-from relay import Relay
+from support.cases.member_case import lines_of, main, stop
+from support.cluster import leader_of
+from support.cluster_member import await_same_hash, change_members, check_everywhere
+from support.relay import LosingRelay
+from support.waiting import WAIT_SECONDS, Wrong
 
 
 def has_unstarted(listed):
@@ -140,7 +137,7 @@ class WipedMachines(JoinCase):
     def test_a_wiped_machine_rejoins_despite_a_kill_after_each_step(self):
         a, b = self.cluster("ab")
         a.put("colour", "green")
-        relay = Relay(a)
+        relay = LosingRelay(a)
         c = self.joiner("c", at=[relay])
 
         lost = relay.lose_response(has_unstarted, lambda: None)

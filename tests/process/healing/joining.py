@@ -6,8 +6,8 @@ import http.client
 import json
 import shutil
 
-from member import WAIT_SECONDS, Wrong, wait_for
-from member_case import MemberCase, lines_of
+from support.cases.member_case import MemberCase, lines_of
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 
 def members_at(member):

@@ -1,23 +1,19 @@
-#!/usr/bin/python3 -B
-"""A machine acts only as a member of its own cluster, whatever the operator does to it.
-
-    own_cluster_test.py --server PROGRAM --ctl PROGRAM [unittest's arguments]
-"""
+"""A machine acts only as a member of its own cluster, whatever the operator does to it."""
 
 import os
 import re
 import shutil
 import signal
-import subprocess
 import urllib.request
 
-from cluster_member import change_members, check_everywhere
 from joining import JoinCase, await_reason, await_serving, await_voters, ids_at, members_at, wipe
-from member import WAIT_SECONDS, free_port, wait_for
-from member_case import main
-from relay import Relay
+from support.cases.member_case import main
 from support.cluster import QUICK, leader_of, start_all
-from support.program import take_program
+from support.cluster_member import change_members, check_everywhere
+from support.ctl import ctl_output, endpoints
+from support.ports import free_port
+from support.relay import LosingRelay
+from support.waiting import WAIT_SECONDS, wait_for
 
 FORCE = "--force-new-cluster"
 
@@ -41,8 +37,6 @@ def await_end(member, words):
 
 
 class Case(JoinCase):
-    ctl = ""
-
     def pods(self, names, *flags):
         """Machines with one command line. They are not started yet."""
         pods = [self.member(name, "--bootstrap-expect=3", *flags) for name in names]
@@ -59,15 +53,12 @@ class Case(JoinCase):
         check_everywhere(pods, {"colour": "green"})
         return pods
 
-    def quoratectl(self, *words):
-        subprocess.run([self.ctl, *words], check=True, capture_output=True)
-
     def snapshot_of(self, member):
-        self.quoratectl(f"--endpoints={member.url}", "snapshot", "save", self.path("snapshot"))
+        ctl_output(endpoints(member), "snapshot", "save", self.path("snapshot"))
         return self.path("snapshot")
 
     def restore(self, snapshot, member):
-        self.quoratectl("snapshot", "restore", snapshot, f"--data-dir={member.directory}")
+        ctl_output("snapshot", "restore", snapshot, f"--data-dir={member.directory}")
 
 
 class UsedDirectories(Case):
@@ -234,7 +225,7 @@ class ForcedMembers(Case):
         for pod in pods:
             pod.kill()
         a.start(FORCE)
-        relay = Relay(a)
+        relay = LosingRelay(a)
         b.flags.remove(join_flag(pods))
         lost = relay.lose_response(lambda listed: True, lambda: None)
         self.assertIn(f"{FORCE} is refused", self.refusal(b, FORCE, join_flag([relay])))
@@ -510,5 +501,4 @@ class Quorum(Case):
 
 
 if __name__ == "__main__":
-    Case.ctl = take_program("--ctl")
     main(side_by_side=True)

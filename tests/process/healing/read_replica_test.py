@@ -1,30 +1,23 @@
-#!/usr/bin/python3 -B
-"""--read-replica: a learner that serves clients, stays a learner, and can take over.
-
-    read_replica_test.py --server PROGRAM --ctl PROGRAM
-"""
+"""--read-replica: a learner that serves clients, stays a learner, and can take over."""
 
 import contextlib
 import json
 import os
 import signal
-import subprocess
 
-import access_client
-import plain_client
-import v2_client
 from auto_promote_test import MARK, add_learner
-from cluster_clients import Crowd, stored_keys
-from cluster_member import await_same_hash, leader_of, start_all
-from grpc_calls import Client, failure_of, learn_messages
 from joining import JoinCase, await_serving, ids_at, members_at, wipe
-from member import WAIT_SECONDS, Wrong, text, wait_for
-from member_case import main
-from support.cluster import QUICK
+from support.cases.member_case import main
+from support.clients import access_client, plain_client, v2_client
+from support.clients.cluster_clients import Crowd, stored_keys
+from support.clients.grpc_calls import Client, failure_of, learn_messages
+from support.cluster import QUICK, leader_of, start_all
+from support.cluster_member import await_same_hash
+from support.ctl import CTL, endpoints, run_ctl
+from support.encoding import b64
 from support.etcd import ETCD, needs_etcd, peer_program
-from support.program import take_program
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
-CTL = take_program("--ctl")
 REPLICA = "--read-replica"
 REPAIR = "--auto-repair"
 FORCE = "--force-new-cluster"
@@ -33,9 +26,8 @@ ADVICE = "quoratectl member promote"
 
 
 def run(member, *words, program=CTL):
-    command = [program, f"--endpoints={member.url}", "--dial-timeout=30s", "--command-timeout=50s"]
-    return subprocess.run([*command, *words], capture_output=True, text=True, check=False,
-                          timeout=2 * WAIT_SECONDS)
+    return run_ctl(endpoints(member), "--dial-timeout=30s", "--command-timeout=50s", *words,
+                   program=program, timeout=2 * WAIT_SECONDS)
 
 
 def await_roles(at, voters, learners, old_ids=()):
@@ -92,7 +84,7 @@ class ReplicaCase(JoinCase):
         watch.cancel()
         replica.put("k", "forwarded")
         self.assertEqual(voter.get("k"), "forwarded")
-        read = replica.ask("kv/txn", {"success": [{"request_range": {"key": text("k")}}]})
+        read = replica.ask("kv/txn", {"success": [{"request_range": {"key": b64("k")}}]})
         self.assertEqual(read["responses"][0]["response_range"]["count"], "1")
         lease = {"ID": replica.ask("lease/grant", {"TTL": 600})["ID"]}
         self.assertEqual(replica.ask("lease/keepalive", lease)["result"]["TTL"], "600")

@@ -1,26 +1,20 @@
-#!/usr/bin/python3 -B
-"""--auto-repair: a corrupt member takes a fresh copy, and no acknowledged write is lost.
+"""--auto-repair: a corrupt member takes a fresh copy, and no acknowledged write is lost."""
 
-    repair_test.py --server PROGRAM --ctl PROGRAM
-"""
-
-import base64
 import contextlib
 import glob
 import http.client
 import json
 import os
 import shutil
-import subprocess
 
-from cluster_clients import PREFIX, Crowd
-from cluster_member import await_same_hash, start_all
-from member import WAIT_SECONDS, Wrong, text, wait_for
-from member_case import MemberCase, main, stop
-from support.cluster import lead
-from support.program import take_program
+from support.cases.member_case import MemberCase, main, stop
+from support.clients.cluster_clients import PREFIX, Crowd
+from support.cluster import lead, start_all
+from support.cluster_member import await_same_hash
+from support.ctl import ctl_output, run_ctl
+from support.encoding import b64, revisions_of
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
-CTL = take_program("--ctl")
 REPAIR = "--auto-repair"
 UNCHECKED = "--feature-gates=InitialCorruptCheck=false"
 OFTEN = "--compact-hash-check-time=200ms"
@@ -136,9 +130,8 @@ class RepairCase(MemberCase):
         def stored():
             await_same_hash([member.another_connection() for member in members])
             found = ask(members[0], "kv/range",
-                        {"key": text(PREFIX), "range_end": text(PREFIX[:-1] + "0")})
-            return {base64.b64decode(each["key"]).decode(): int(each["mod_revision"])
-                    for each in found["kvs"]}
+                        {"key": b64(PREFIX), "range_end": b64(PREFIX[:-1] + "0")})
+            return revisions_of(found)
 
         crowd.finish(stored)
 
@@ -252,9 +245,9 @@ class AtTheStart(RepairCase):
         self.check_untouched(broken)
         broken.spawn("--join-user=root:secret")
         broken.await_line("is repaired")
-        get = [CTL, f"--endpoints={broken.url}", "--user=root:secret", "get", "colour"]
-        wait_for("it votes, and has the value", lambda: subprocess.run(
-            get, check=False, capture_output=True, text=True).stdout.split() == ["colour", "green"])
+        get = [f"--endpoints={broken.url}", "--user=root:secret", "get", "colour"]
+        wait_for("it votes, and has the value",
+                 lambda: run_ctl(*get).stdout.split() == ["colour", "green"])
 
 
 class WhileRunning(RepairCase):
@@ -292,7 +285,7 @@ class WhileRunning(RepairCase):
 
     def read_unreadable(self, member):
         with self.assertRaisesRegex(Wrong, "malformed"):
-            member.ask("kv/range", {"key": text("long"), "serializable": True})
+            member.ask("kv/range", {"key": b64("long"), "serializable": True})
 
     def test_a_read_fails_and_the_member_stays_until_the_others_can_do_without_it(self):
         members = self.filled(REPAIR)
@@ -410,8 +403,7 @@ class LeftAlone(RepairCase):
                  f"--initial-cluster={everybody}", f"--initial-advertise-peer-urls={each.peer_url}"]
                 for each in restored]
             for command in commands:
-                subprocess.run([CTL, *command], check=True, capture_output=True,
-                               timeout=WAIT_SECONDS)
+                ctl_output(*command, timeout=WAIT_SECONDS)
             source.kill()
         start_all(members[:2])
         for _ in range(2):  # at the second start its log looks like any other

@@ -1,22 +1,17 @@
-#!/usr/bin/python3 -B
 """Voters come back with an older state, while another member runs on with the writes that they
-have lost. That member never serves a linearizable read of its own history.
-
-    rolled_back_test.py --server PROGRAM --ctl PROGRAM
-"""
+have lost. That member never serves a linearizable read of its own history."""
 
 import json
 import shutil
 import signal
 
-from cluster_member import start_all
-from grpc_calls import failure_of
 from joining import wipe
-from member import wait_for
-from member_case import main
 from read_replica_test import FORCE, ReplicaCase, await_end, run
-from support.cluster import lead
+from support.cases.member_case import main
+from support.clients.grpc_calls import failure_of
+from support.cluster import lead, start_all
 from support.etcd import ETCD, needs_etcd
+from support.waiting import wait_for
 
 CONTRADICTS = "the leader's Raft log contradicts entries"
 

@@ -1,21 +1,15 @@
-#!/usr/bin/python3 -B
-"""One voter and one standby, and each way in which that voter can come back.
-
-    sole_voter_test.py --server PROGRAM --ctl PROGRAM [unittest's arguments]
-"""
+"""One voter and one standby, and each way in which that voter can come back."""
 
 import shutil
-import subprocess
 
-from cluster_member import change_members, form, start_all
 from joining import JoinCase, await_voters, wipe
-from member import wait_for
-from member_case import main
 from own_cluster_test import FORCE, await_end, await_said, join_flag
+from support.cases.member_case import main
+from support.cluster import form, start_all
+from support.cluster_member import change_members
+from support.ctl import ctl_output, endpoints, run_ctl
 from support.etcd import ETCD, needs_etcd
-from support.program import take_program
-
-CTL = take_program("--ctl")
+from support.waiting import wait_for
 
 
 class Sites(JoinCase):
@@ -38,13 +32,12 @@ class Sites(JoinCase):
 
     def restore_voter(self):
         wipe(self.voter)
-        subprocess.run([CTL, "snapshot", "restore", self.path("snapshot"),
-                        f"--data-dir={self.voter.directory}"], check=True, capture_output=True)
+        ctl_output("snapshot", "restore", self.path("snapshot"),
+                   f"--data-dir={self.voter.directory}")
 
     def start_standby(self):
         """Also keeps a copy and a snapshot from before."""
-        subprocess.run([CTL, f"--endpoints={self.voter.url}", "snapshot", "save",
-                        self.path("snapshot")], check=True, capture_output=True)
+        ctl_output(endpoints(self.voter), "snapshot", "save", self.path("snapshot"))
         self.copy_voter("before")
         self.assertEqual(self.standby.start().get("colour"), "green")
 
@@ -96,10 +89,8 @@ class BeforeTakeover(Sites):
     def test_a_copy_from_before_a_promotion_does_not_start(self):
         self.start_standby()
         self.copy_voter("sole")
-        promote = [CTL, f"--endpoints={self.voter.url}", "member", "promote",
-                   f"{self.standby.id():x}"]
-        wait_for("the standby votes",
-                 lambda: subprocess.run(promote, check=False, capture_output=True).returncode == 0)
+        promote = [endpoints(self.voter), "member", "promote", f"{self.standby.id():x}"]
+        wait_for("the standby votes", lambda: run_ctl(*promote).returncode == 0)
         await_voters(self.standby.await_ready(), "as")
         self.roll_back_to("sole")
         self.check_exits("stale-voter")

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""`gateway start` passes connections on. The test has a network and a name server of its own.
-
-    tcp_gateway_test.py --server PROGRAM
-"""
+"""`gateway start` passes connections on. The test has a network and a name server of its own."""
 
 import collections
 import contextlib
@@ -16,11 +12,13 @@ import subprocess
 import sys
 import threading
 
-import own_names
-from cluster_member import ClusterMember
-from member import MEGABYTE, WAIT_SECONDS, free_port, wait_for
-from member_case import MemberCase, lines_of, main
+from support import own_names
+from support.cases.member_case import MemberCase, lines_of, main
 from support.certificates import issue, make_ca
+from support.cluster_member import ClusterMember
+from support.member import MEGABYTE
+from support.ports import free_port
+from support.waiting import WAIT_SECONDS, wait_for
 
 READY = "ready to proxy client requests"
 RECORDS = {}

@@ -1,11 +1,11 @@
 """Attacks at the connection level: silent, numerous and unfinished connections."""
 
-import base64
 import socket
 import ssl
 import struct
 
-from . import frames
+from support.clients import frames
+from support.encoding import b64
 from .target import Broken, Target, expect_closed, read_response, wait_for
 
 
@@ -94,9 +94,9 @@ def tls_without_reading(target, _):
 
 def fill(target, prefix, megabytes):
     """Puts values of 1 MB."""
-    value = base64.b64encode(b"v" * (1 << 20)).decode()
+    value = b64(b"v" * (1 << 20))
     for i in range(megabytes):
-        key = base64.b64encode(prefix + b"%06d" % i).decode()
+        key = b64(prefix + b"%06d" % i)
         status, response = target.post("/v3/kv/put", {"key": key, "value": value})
         if status != 200:
             raise Broken(f"a put of 1 MB: {status} {response[:200]}")

@@ -3,35 +3,11 @@
 import socket
 import struct
 
-from .frames import (
-    ACK,
-    CONTINUATION,
-    DATA,
-    END_HEADERS,
-    END_STREAM,
-    GOAWAY,
-    HEADERS,
-    PING,
-    PREFACE,
-    PRIORITY,
-    RST_STREAM,
-    SETTINGS,
-    SETTINGS_INITIAL_WINDOW_SIZE,
-    WINDOW_MAX,
-    WINDOW_UPDATE,
-    Reader,
-    bytes_field,
-    call,
-    data,
-    field,
-    frame,
-    head,
-    integer,
-    message,
-    open_stream,
-    range_all,
-    settings,
-)
+from support.clients.frames import (ACK, CONTINUATION, DATA, END_HEADERS, END_STREAM, GOAWAY,
+                                    HEADERS, PING, PREFACE, PRIORITY, RST_STREAM, SETTINGS,
+                                    SETTINGS_INITIAL_WINDOW_SIZE, WINDOW_MAX, WINDOW_UPDATE, Reader,
+                                    bytes_field, call, data, field, frame, head, integer, message,
+                                    open_stream, range_all, settings)
 from .connections import fill
 from .target import IS_SANITIZED, MEGABYTE, Broken, expect_closed, push, wait_for
 

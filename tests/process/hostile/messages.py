@@ -1,23 +1,9 @@
 """Attacks by message content: deep nesting, and small requests with huge responses."""
 
+from support.clients.frames import (DATA, END_STREAM, GOAWAY, HEADERS, RST_STREAM,
+                                    SETTINGS_INITIAL_WINDOW_SIZE, WINDOW_MAX, WINDOW_UPDATE, Reader,
+                                    bytes_field, call, frame, number_field, range_all, settings)
 from .connections import fill
-from .frames import (
-    DATA,
-    END_STREAM,
-    GOAWAY,
-    HEADERS,
-    RST_STREAM,
-    SETTINGS_INITIAL_WINDOW_SIZE,
-    WINDOW_MAX,
-    WINDOW_UPDATE,
-    Reader,
-    bytes_field,
-    call,
-    frame,
-    number_field,
-    range_all,
-    settings,
-)
 from .http2 import OPENING, Watched, opened
 from .target import Broken
 

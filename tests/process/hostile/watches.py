@@ -2,26 +2,10 @@
 
 import struct
 
-from .frames import (
-    DATA,
-    END_STREAM,
-    HEADERS,
-    PREFACE,
-    RST_STREAM,
-    SETTINGS_INITIAL_WINDOW_SIZE,
-    WINDOW_MAX,
-    WINDOW_UPDATE,
-    Reader,
-    bytes_field,
-    call,
-    data,
-    frame,
-    head,
-    message,
-    number_field,
-    open_stream,
-    settings,
-)
+from support.clients.frames import (DATA, END_STREAM, HEADERS, PREFACE, RST_STREAM,
+                                    SETTINGS_INITIAL_WINDOW_SIZE, WINDOW_MAX, WINDOW_UPDATE, Reader,
+                                    bytes_field, call, data, frame, head, message, number_field,
+                                    open_stream, settings)
 from .http2 import NUMBERS, OPENING, Watched, opened
 from .target import MEGABYTE, Broken, push
 

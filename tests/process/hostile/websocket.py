@@ -1,9 +1,9 @@
 """Attacks over WebSocket, on the streams of the JSON gateway."""
 
-import base64
 import json
 import struct
 
+from support.encoding import b64
 from .http2 import Watched
 from .target import MEGABYTE, Broken, expect_closed, push
 
@@ -132,8 +132,8 @@ def pings_without_reading(target, _):
 
 def events_without_reading(target, _):
     """A watch whose client takes none of its events."""
-    key = base64.b64encode(b"websocket").decode()
-    value = base64.b64encode(b"v" * 60_000).decode()
+    key = b64(b"websocket")
+    value = b64(b"v" * 60_000)
     with Watched(target, 128), opened(target, receive_buffer=4096) as client:
         create = json.dumps({"create_request": {"key": key}}).encode()
         client.sendall(frame(FINAL | TEXT, create) * 10)

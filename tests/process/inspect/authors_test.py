@@ -1,13 +1,9 @@
-#!/usr/bin/python3 -B
-"""Members remember who made revisions.
+"""Members remember who made revisions."""
 
-    authors_test.py --server PROGRAM
-"""
-
-from access_client import CHEAP_HASHES
-from inspect_case import InspectCase
-from member import wait_for
-from member_case import main, stop
+from support.cases.inspect_case import InspectCase
+from support.cases.member_case import main, stop
+from support.clients.access_client import CHEAP_HASHES
+from support.waiting import wait_for
 
 
 def authors_at(caller, revisions):

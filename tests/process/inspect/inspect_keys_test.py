@@ -1,17 +1,14 @@
-#!/usr/bin/python3 -B
-"""List, Usage and History, compared with a model that looks at every change.
-
-    [QUORATE_SEED=N] inspect_keys_test.py --server PROGRAM
-"""
+"""List, Usage and History, compared with a model that looks at every change."""
 
 import collections
 import random
 import sys
 
-from access_client import CHEAP_HASHES
-from inspect_case import InspectCase
-from member import MEGABYTE, text
-from member_case import main, stop
+from support.cases.inspect_case import InspectCase
+from support.cases.member_case import main, stop
+from support.clients.access_client import CHEAP_HASHES
+from support.encoding import b64
+from support.member import MEGABYTE
 from support.seed import announced_seed
 
 SEED = announced_seed()
@@ -221,10 +218,10 @@ class KeysTest(InspectCase):
         self.anybody.call("Lease/LeaseGrant", ID=7, TTL=600)
         self.anybody.put(b"k", b"four", lease=7)
         self.assertEqual(entries_of([self.server.ask("inspect/list", {"details": True})]), [
-            {"key": text("k"), "mod_revision": "2", "value_size": "4", "lease": "7"}])
+            {"key": b64("k"), "mod_revision": "2", "value_size": "4", "lease": "7"}])
         self.assertEqual(self.server.ask("inspect/usage", {})["total"], {"keys": "1", "bytes": "5"})
-        history = self.server.ask("inspect/history", {"key": text("k")})
-        self.assertEqual(history["events"][0]["kv"]["value"], text("four"))
+        history = self.server.ask("inspect/history", {"key": b64("k")})
+        self.assertEqual(history["events"][0]["kv"]["value"], b64("four"))
         self.assertEqual(self.server.ask("inspect/overview", {})["leases"], "1")
         self.assertIn(0.001, self.server.ask("inspect/activity", {})["latency_bounds"])
 

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""Overview and Activity, and the calls of Inspect in a cluster.
-
-    inspect_members_test.py --server PROGRAM
-"""
+"""Overview and Activity, and the calls of Inspect in a cluster."""
 
 import contextlib
 import http.client
@@ -13,13 +9,14 @@ import signal
 import time
 import urllib.request
 
-from access_client import CHEAP_HASHES, send
-from cluster_member import leader_of
-from grpc_calls import failure_of
-from inspect_case import InspectCase
-from member import WAIT_SECONDS, free_port, wait_for
-from member_case import main, stop
+from support.cases.inspect_case import InspectCase
+from support.cases.member_case import main, stop
 from support.certificates import issue
+from support.clients.access_client import CHEAP_HASHES, send
+from support.clients.grpc_calls import failure_of
+from support.cluster import leader_of
+from support.ports import free_port
+from support.waiting import WAIT_SECONDS, wait_for
 
 DAY = 24 * 3600
 

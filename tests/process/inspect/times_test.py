@@ -1,18 +1,13 @@
-#!/usr/bin/python3 -B
-"""Members remember when revisions were made.
-
-    times_test.py --server PROGRAM
-"""
+"""Members remember when revisions were made."""
 
 import email.utils
 import time
 
-from cluster_member import leader_of
-from inspect_case import InspectCase
-from member import wait_for
-from member_case import main, stop
-from plain_client import request
-from support.waiting import paused
+from support.cases.inspect_case import InspectCase
+from support.cases.member_case import main, stop
+from support.clients.plain_client import request
+from support.cluster import leader_of
+from support.waiting import paused, wait_for
 
 
 def now():

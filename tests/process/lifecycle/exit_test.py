@@ -1,17 +1,15 @@
-#!/usr/bin/python3 -B
-"""Whatever makes a member exit, each open call gets a response first.
-
-    exit_test.py --server PROGRAM
-"""
+"""Whatever makes a member exit, each open call gets a response first."""
 
 import contextlib
 import http.client
 import json
 import signal
 
-from cluster_member import leader_of, start_all
-from member import WAIT_SECONDS, Wrong, free_port, text, wait_for
-from member_case import MemberCase, main
+from support.cases.member_case import MemberCase, main
+from support.cluster import leader_of, start_all
+from support.encoding import b64, key_value
+from support.ports import free_port
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 
 class ExitTest(MemberCase):
@@ -22,7 +20,7 @@ class ExitTest(MemberCase):
         return connection
 
     def open_watches(self, member):
-        watch = {"create_request": {"key": text("quiet")}}
+        watch = {"create_request": {"key": b64("quiet")}}
         return [self.send(member, "POST", "/v3/watch", watch).getresponse(),
                 self.send(member, "GET", "/kv/quiet?watch").getresponse()]
 
@@ -30,7 +28,7 @@ class ExitTest(MemberCase):
         """Opens watches and a wait for a lock. Returns a function that checks their ends."""
         member.put("held/1", "x")
         member.ask("lease/grant", {"ID": 16, "TTL": 600})
-        lock = self.send(member, "POST", "/v3/lock/lock", {"name": text("held"), "lease": 16})
+        lock = self.send(member, "POST", "/v3/lock/lock", {"name": b64("held"), "lease": 16})
         wait_for("the lock waits", lambda: member.get("held/10") is not None)
         watches = self.open_watches(member)
         return lambda: self.assert_stopped(*watches, lock.getresponse())
@@ -101,7 +99,7 @@ class ExitTest(MemberCase):
             file.write((1 << 20).to_bytes(4, "big") + (1).to_bytes(4, "big"))
         member.start_corrupt()
         watches = self.open_watches(member)
-        self.send(member, "POST", "/v3/kv/put", {"key": text("long"), "value": text("v" * 65536)})
+        self.send(member, "POST", "/v3/kv/put", key_value("long", "v" * 65536))
         self.assert_stopped(*watches)
         self.assert_exit(member, -signal.SIGABRT, "writing the backend failed")
 
@@ -109,7 +107,7 @@ class ExitTest(MemberCase):
         member, other = self.cluster("ab", "--election-timeout=2000")
         other.kill()
         before = member.metric("grpc_server_started_total", '"Put"') or 0
-        put = self.send(member, "POST", "/v3/kv/put", {"key": text("k")})
+        put = self.send(member, "POST", "/v3/kv/put", {"key": b64("k")})
         wait_for("the put waits",
                  lambda: (member.metric("grpc_server_started_total", '"Put"') or 0) > before)
         member.process.terminate()

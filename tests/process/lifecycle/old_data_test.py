@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """A data directory of an earlier release, with backend format 2, keeps all its data.
 
 format2/ was written by that release: some keys, a lease and a user. Its process was killed, so the
@@ -12,9 +11,9 @@ import sys
 import tempfile
 import urllib.request
 
-from member import Member, Wrong
+from support.member import Member
 from support.program import arguments
-from support.waiting import expect
+from support.waiting import Wrong, expect
 
 FORMAT2 = os.path.join(os.path.dirname(os.path.abspath(__file__)), "format2")
 

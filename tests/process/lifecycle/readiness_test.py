@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""What a starting member tells systemd, and what its first clients see.
-
-    readiness_test.py --server PROGRAM [unittest's arguments]
-"""
+"""What a starting member tells systemd, and what its first clients see."""
 
 import contextlib
 import json
@@ -13,9 +9,9 @@ import threading
 import urllib.request
 from unittest import mock
 
-from cluster_member import change_members
-from member import WAIT_SECONDS, wait_for
-from member_case import MemberCase, main
+from support.cases.member_case import MemberCase, main
+from support.cluster_member import change_members
+from support.waiting import WAIT_SECONDS, wait_for
 
 MORE_TIME = b"EXTEND_TIMEOUT_USEC=90000000"
 READY = b"READY=1"

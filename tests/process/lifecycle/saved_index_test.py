@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """A large store starts from its saved index, but only if that fits the backend."""
 
 import contextlib
@@ -9,13 +8,14 @@ import random
 import shutil
 import threading
 
-from member import WAIT_SECONDS, Wrong, text, wait_for
-from member_case import MemberCase, lines_of, main, stop
+from support.cases.member_case import MemberCase, lines_of, main, stop
+from support.encoding import b64
 from support.seed import announced_seed
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 CHANGED = "it does not match the rows of table.db"
 LEASES = [1, 2, 3]
-EVERYTHING = {"key": text("k"), "range_end": text("l")}
+EVERYTHING = {"key": b64("k"), "range_end": b64("l")}
 
 
 # What the disk does to the row of each key. In this order, no row misleads the search for another.
@@ -45,7 +45,7 @@ def status_of(member, path):
 
 def first_message(member, key, revision):
     """What a watch of the key gets after its confirmation."""
-    watch = {"key": text(key), "start_revision": revision}
+    watch = {"key": b64(key), "start_revision": revision}
     with response_to(member, "POST", "/v3/watch", {"create_request": watch}) as response:
         return next(line.decode() for line in response if b'"created"' not in line)
 
@@ -95,10 +95,10 @@ class SavedIndex(MemberCase):
         member = self.large()
         index = member.backend + "-index"
         lease = member.ask("lease/grant", {"TTL": 3600})["ID"]
-        member.ask("kv/put", {"key": text("k/leased"), "lease": lease})
+        member.put("k/leased", lease=lease)
         member.put("k/deleted", "1")
         old = member.put("k/changed", "1")
-        member.ask("kv/deleterange", {"key": text("k/deleted")})
+        member.ask("kv/deleterange", {"key": b64("k/deleted")})
         newest = member.put("k/changed", "2")
 
         def state():
@@ -112,7 +112,7 @@ class SavedIndex(MemberCase):
         self.assertIsNone(self.restart(member))
         self.assertEqual(state(), before)
         self.assertEqual(member.put("k/changed", "3"), newest + 1)
-        self.assertEqual(member.ask("kv/range", {"key": text("k/changed")})["kvs"][0]["version"],
+        self.assertEqual(member.ask("kv/range", {"key": b64("k/changed")})["kvs"][0]["version"],
                          "3")
         member.ask("lease/revoke", {"ID": lease})
         self.assertIsNone(member.get("k/leased"))
@@ -146,7 +146,7 @@ class SavedIndex(MemberCase):
     def test_a_start_after_a_kill_has_the_same_keys_with_and_without_the_saved_index(self):
         chance = random.Random(announced_seed())
         member = self.large()
-        keys = [text(f"k/{chance.getrandbits(800):x}") for _ in range(5000)]  # several slices
+        keys = [b64(f"k/{chance.getrandbits(800):x}") for _ in range(5000)]  # several slices
         for lease in LEASES:
             member.ask("lease/grant", {"ID": lease, "TTL": 3600})
         for at in range(0, len(keys), 100):
@@ -178,7 +178,7 @@ class SavedIndex(MemberCase):
         old = member.put("old", "1")
         member.put("old", "2")
         for part in range(4):  # a list of so many rows goes to a reader thread
-            puts = [{"request_put": {"key": text(f"list/{part}{n:02}")}} for n in range(100)]
+            puts = [{"request_put": {"key": b64(f"list/{part}{n:02}")}} for n in range(100)]
             last = member.ask("kv/txn", {"success": puts})["header"]["revision"]
         stop(member)
         member.sqlite("UPDATE revisions SET checksum = NULL WHERE length(value) < 10")
@@ -196,14 +196,14 @@ class SavedIndex(MemberCase):
         self.assertIn('"events"', first_message(member, "list/399", last))
         self.assertEqual(status_of(member, "/health"), 200)
         for key, revision in revisions.items():
-            check_refused("kv/range", {"key": text(key)})
-            check_refused("kv/txn", {"success": [{"request_range": {"key": text(key)}}]})
+            check_refused("kv/range", {"key": b64(key)})
+            check_refused("kv/txn", {"success": [{"request_range": {"key": b64(key)}}]})
             for start in (revision - 1, revision):
                 with self.subTest(watch=key, start=start):  # revision 2 is in row 1
                     self.assertIn(f"row {revision - 1} ", first_message(member, key, start))
-        check_refused("kv/range", {"key": text("old"), "revision": old})
-        check_refused("kv/range", {"key": text("list/"), "range_end": text("list0")})
-        check_refused("kv/put", {"key": text("d/later"), "prev_kv": True})
+        check_refused("kv/range", {"key": b64("old"), "revision": old})
+        check_refused("kv/range", {"key": b64("list/"), "range_end": b64("list0")})
+        check_refused("kv/put", {"key": b64("d/later"), "prev_kv": True})
         self.assertEqual(member.get("old"), "2")
         self.assertEqual(len(lines_of(member, "this member is damaged")), 1)
         self.assertIn("damaged", member.status()["errors"][0])
@@ -212,12 +212,12 @@ class SavedIndex(MemberCase):
 
         stop(member)  # a start that read all rows would believe them
         self.assertIsNone(self.restart(member))
-        check_refused("kv/range", {"key": text("d/key")})
+        check_refused("kv/range", {"key": b64("d/key")})
 
         stop(member)  # more snapshots would push the intact ones out
         backups = self.path("backups")
         member.start(f"--backup-dir={backups}", "--backup-interval=1s", "--backup-keep=1")
-        check_refused("kv/range", {"key": text("d/key")})
+        check_refused("kv/range", {"key": b64("d/key")})
         member.await_line("takes no more snapshots")
         kept = sorted(os.listdir(backups))
         member.await_line("takes no more snapshots", times=3)

@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -B
 """The effects of settings. tests/config/effects.txt says which test shows which setting."""
 
 import contextlib
@@ -12,10 +11,12 @@ import ssl
 import struct
 import subprocess
 
-from hostile import frames
-from member import WAIT_SECONDS, Wrong, free_port, text, wait_for
-from member_case import MemberCase, lines_of, main, stop
+from support.cases.member_case import MemberCase, lines_of, main, stop
 from support.certificates import issue, openssl
+from support.clients import frames
+from support.encoding import b64
+from support.ports import free_port
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 EDIT = "PRAGMA busy_timeout = 60000; UPDATE revisions SET value = 'edited', checksum = NULL"
 
@@ -234,7 +235,7 @@ class Clients(MemberCase):
         connection = http.client.HTTPConnection(member.host, member.port, WAIT_SECONDS)
         self.addCleanup(connection.close)
         connection.request("POST", "/v3/watch", json.dumps(
-            {"create_request": {"key": text("key"), "progress_notify": True}}))
+            {"create_request": {"key": b64("key"), "progress_notify": True}}))
         response = connection.getresponse()
         self.assertTrue(json.loads(response.readline())["result"]["created"])
         self.assertEqual(list(json.loads(response.readline())["result"]), ["header"])

@@ -1,12 +1,12 @@
-#!/usr/bin/python3 -B
 """The log has the phrases that start scripts wait for."""
 
 import re
 import shutil
 
-from cluster_member import change_members, leader_of
-from member import wait_for
-from member_case import MemberCase, lines_of, main
+from support.cases.member_case import MemberCase, lines_of, main
+from support.cluster import leader_of
+from support.cluster_member import change_members
+from support.waiting import wait_for
 
 # Bitnami's container image starts etcd on the existing data, and reads the log until one of these
 # phrases appears. It keeps the data only if it sees the first phrase.

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""A stopping server ends each open call with an error or cuts it off, and exits at once.
-
-    stop_test.py --server PROGRAM
-"""
+"""A stopping server ends each open call with an error or cuts it off, and exits at once."""
 
 import http.client
 import os
@@ -14,7 +10,8 @@ from support.lone_server import LoneServer
 from support.program import arguments, skip
 
 try:
-    from harness import messages, requests, steps, streams
+    from conformance.harness import requests, steps, streams
+    from support.clients import messages
 except ImportError as missing:
     skip(f"{missing}; install python3-protobuf and python3-hpack")
 

@@ -1,9 +1,5 @@
-#!/usr/bin/python3 -B
 """The server copes with its process environment: limits, signals, standard files that are closed or
-that nobody reads, a busy service manager.
-
-    surroundings_test.py --server PROGRAM [unittest's arguments]
-"""
+that nobody reads, a busy service manager."""
 
 import contextlib
 import ctypes
@@ -20,9 +16,10 @@ import subprocess
 import tempfile
 import unittest
 
-from member import WAIT_SECONDS, free_port, wait_for
 from support import server as server_process
+from support.ports import free_port
 from support.program import take_program
+from support.waiting import WAIT_SECONDS, wait_for
 
 SERVER = take_program("--server")
 
@@ -41,7 +38,7 @@ class Server(server_process.Server):
         self.kill()
         self._place.cleanup()
 
-    def put(self, size):
+    def status_of_put(self, size):
         """The status of a put of a value of so many bytes; None if the server ended meanwhile."""
         with contextlib.closing(self.new_connection()) as connection:
             try:
@@ -82,7 +79,7 @@ class Limits(unittest.TestCase):
                 resource.setrlimit(resource.RLIMIT_AS, (limit, limit))
 
             with Server(preexec_fn=lower) as server:
-                self.assertEqual(server.await_ready().put(3), 200)
+                self.assertEqual(server.await_ready().status_of_put(3), 200)
                 with contextlib.closing(server.new_connection()) as connection:
                     connection.request("POST", "/v3/maintenance/defragment", "{}")  # a checkpoint
                     self.assertEqual(connection.getresponse().status, 200)
@@ -147,7 +144,7 @@ class RelativePaths(unittest.TestCase):
             with self.subTest(form), tempfile.TemporaryDirectory() as place:
                 for _ in ("start", "restart"):
                     with Server(*flags, cwd=place) as server:
-                        self.assertEqual(server.await_ready().put(3), 200)
+                        self.assertEqual(server.await_ready().status_of_put(3), 200)
                         wait_for("a backup is made", lambda: glob.glob(f"{place}/{backups}/*.db"))
                         server.stop()
                         self.assertNotIn("error", [line["level"] for line in server.all_lines()])
@@ -182,7 +179,7 @@ class Logs(unittest.TestCase):
         with Server(stderr=write_end, environment=self.MANY) as server, open(read_end) as reader:
             os.close(write_end)
             server.await_ready()
-            self.assertEqual(server.put(10), 200)
+            self.assertEqual(server.status_of_put(10), 200)
 
             # A late reader gets the buffered lines, and then the number of dropped lines.
             lines = []
@@ -206,7 +203,7 @@ class Logs(unittest.TestCase):
         with Server("--log-level=debug", stderr=write_end) as server:
             os.close(write_end)
             os.close(read_end)
-            self.assertEqual(server.await_ready().put(10), 200)
+            self.assertEqual(server.await_ready().status_of_put(10), 200)
 
     def test_the_reason_of_an_abort_is_the_last_line(self):
         def limit_files():
@@ -215,7 +212,7 @@ class Logs(unittest.TestCase):
 
         with Server("--wal-segment-bytes=1000000", preexec_fn=limit_files) as server:
             server.await_ready()
-            while server.put(900_000) == 200:
+            while server.status_of_put(900_000) == 200:
                 pass
             self.assertEqual(server.process.wait(WAIT_SECONDS), -signal.SIGABRT)
             last = server.all_lines()[-1]
@@ -255,14 +252,14 @@ class Logs(unittest.TestCase):
 
     def test_a_log_on_a_full_disk_blocks_no_request(self):
         with Server("--log-outputs=/dev/full") as server:
-            self.assertEqual(server.await_ready().put(10), 200)
+            self.assertEqual(server.await_ready().status_of_put(10), 200)
 
     def test_a_fifo_needs_no_reader(self):
         with tempfile.TemporaryDirectory() as directory:
             fifo = os.path.join(directory, "log")
             os.mkfifo(fifo)
             with Server(f"--log-outputs={fifo}") as server:
-                self.assertEqual(server.await_ready().put(10), 200)
+                self.assertEqual(server.await_ready().status_of_put(10), 200)
                 with open(fifo, encoding="utf-8") as reader:
                     self.assertEqual(json.loads(next(reader))["msg"], "Running: ")
 
@@ -284,7 +281,7 @@ class AwaitedLines(unittest.TestCase):
 
     def test_slow_requests_are_logged_without_their_values(self):
         with Server("--warning-unary-request-duration=1ns") as server:
-            server.await_ready().put(30)
+            server.await_ready().status_of_put(30)
             line = server.line("request stats")
             self.assertEqual(line["level"], "warn")
             self.assertEqual(line["response type"], "/etcdserverpb.KV/Put")
@@ -330,7 +327,7 @@ class ServiceManager(unittest.TestCase):
                 while True:
                     others.sendto(b"STATUS=of another service", path)
             with Server(environment={"NOTIFY_SOCKET": path}) as server:
-                self.assertEqual(server.await_ready().put(10), 200)
+                self.assertEqual(server.await_ready().status_of_put(10), 200)
                 while manager.recv(100) != b"READY=1":
                     pass
 
@@ -365,7 +362,7 @@ class Signals(unittest.TestCase):
 
         with Server(preexec_fn=ignore_hangups) as server:
             server.await_ready().process.send_signal(signal.SIGHUP)
-            self.assertEqual(server.put(10), 200)
+            self.assertEqual(server.status_of_put(10), 200)
 
 
 class Names(unittest.TestCase):

@@ -1,9 +1,5 @@
-#!/usr/bin/python3 -B
 """More clients connect than the server has descriptors. The server closes the excess connections at
-once and logs that in a few lines. The other clients notice nothing.
-
-    crowd_test.py --server PROGRAM
-"""
+once and logs that in a few lines. The other clients notice nothing."""
 
 import os
 import resource

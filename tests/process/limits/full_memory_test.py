@@ -1,11 +1,6 @@
-#!/usr/bin/python3 -B
 """When responses exceed the budget (--client-memory-bytes), they wait and all are sent. A
-stalled client is closed for the others.
+stalled client is closed for the others."""
 
-    full_memory_test.py --server PROGRAM
-"""
-
-import base64
 import concurrent.futures
 import contextlib
 import http.client
@@ -14,6 +9,7 @@ import socket
 import sys
 import tempfile
 
+from support.encoding import b64
 from support.lone_server import LoneServer
 from support.program import arguments
 from support.waiting import WAIT_SECONDS
@@ -23,11 +19,7 @@ KEYS, VALUE_BYTES = 40, 100_000  # together half the budget, and more as JSON
 READERS = 12
 
 
-def coded(text):
-    return base64.b64encode(text).decode()
-
-
-ALL = {"key": coded(b"k"), "range_end": coded(b"l")}
+ALL = {"key": b64(b"k"), "range_end": b64(b"l")}
 
 
 def ask(server, path, message, timeout=60):
@@ -89,8 +81,8 @@ def main():
         flags = [f"--client-memory-bytes={MEMORY}", "--log-level=warn"]
         with LoneServer("quorate", args.server, flags, directory) as server:
             for i in range(KEYS):
-                value = coded(b"v" * VALUE_BYTES)
-                ask(server, "/v3/kv/put", {"key": coded(b"k%02d" % i), "value": value})
+                value = b64(b"v" * VALUE_BYTES)
+                ask(server, "/v3/kv/put", {"key": b64(b"k%02d" % i), "value": value})
             check_crowd(server)
             check_slow_client(server)
 

@@ -1,17 +1,14 @@
-#!/usr/bin/python3 -B
 """A value that SQLite cannot store is refused, whatever --max-request-bytes allows, and the server
-starts again afterwards.
-
-    huge_value_test.py --server PROGRAM
-"""
+starts again afterwards."""
 
 import contextlib
 import http.client
 import sys
 import tempfile
 
-from member import MEGABYTE, Member, Wrong
+from support.member import MEGABYTE, Member
 from support.program import arguments
+from support.waiting import Wrong
 
 VALUE_BYTES = 1_000_000_002  # SQLite stores 1,000,000,000 at most
 BEGIN, END = b'{"key":"YmlnCg==","value":"', b'"}'

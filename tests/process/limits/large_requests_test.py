@@ -1,18 +1,14 @@
-#!/usr/bin/python3 -B
 """Requests over so many keys that the server works on them in slices, and converts their responses
-on another thread. Each response is whole and in order.
-
-    large_requests_test.py --server PROGRAM
-"""
+on another thread. Each response is whole and in order."""
 
 import base64
 import json
 
-from member import text
-from member_case import MemberCase, main
+from support.cases.member_case import MemberCase, main
+from support.encoding import b64
 
 KEYS = [f"k/{n:05}" for n in range(12_288)]  # more than a watch gets in one turn
-ALL = {"key": text("k/"), "range_end": text("k0")}
+ALL = {"key": b64("k/"), "range_end": b64("k0")}
 LEASE = 7
 
 
@@ -33,7 +29,7 @@ class LargeRequests(MemberCase):
         super().setUp()
         self.server = self.single()
         self.server.ask("lease/grant", {"ID": LEASE, "TTL": 1000})
-        puts = [{"request_put": {"key": text(key), "value": text(value_of(key)), "lease": LEASE}}
+        puts = [{"request_put": {"key": b64(key), "value": b64(value_of(key)), "lease": LEASE}}
                 for key in KEYS]
         groups = [nested(*puts[at:at + 64]) for at in range(0, len(puts), 64)]
         for at in range(0, len(groups), 64):
@@ -57,7 +53,7 @@ class LargeRequests(MemberCase):
         self.assertEqual(keys_of(listed["kvs"]), by_value)
         index = self.server.ask("maintenance/status", {})["raftIndex"]
         response = self.server.ask("kv/txn", {
-            "compare": [{**ALL, "target": "VALUE", "result": "NOT_EQUAL", "value": text("x")}],
+            "compare": [{**ALL, "target": "VALUE", "result": "NOT_EQUAL", "value": b64("x")}],
             "success": [
                 {"request_range": {**ALL, "sort_target": "VALUE", "sort_order": "ASCEND",
                                    "limit": 5000}},
@@ -69,13 +65,13 @@ class LargeRequests(MemberCase):
                          KEYS)
         self.assertEqual(self.server.ask("maintenance/status", {})["raftIndex"], index)
         attached = self.server.ask("lease/timetolive", {"ID": LEASE, "keys": True})["keys"]
-        self.assertEqual(sorted(attached), sorted(map(text, KEYS)))
+        self.assertEqual(sorted(attached), sorted(map(b64, KEYS)))
 
     def test_a_range_delete_reaches_watchers_as_one_response_before_later_events(self):
         present = self.watch(prev_kv=True)
         deleted = self.server.ask("kv/deleterange", {**ALL, "prev_kv": True})
         self.assertEqual(keys_of(deleted["prev_kvs"]), KEYS)
-        self.server.ask("kv/put", {"key": text("k/later")})
+        self.server.put("k/later")
         for stream in (present, self.watch(prev_kv=True, start_revision=self.revision + 1)):
             events = json.loads(stream.readline())["result"]["events"]
             self.assertEqual(keys_of(event["prev_kv"] for event in events), KEYS)

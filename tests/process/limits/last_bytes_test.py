@@ -1,21 +1,17 @@
-#!/usr/bin/python3 -B
 """A response arrives completely, whatever the client goes on to send, with and without TLS:
 
 - a large response, which the client reads slowly while it sends unexpected bytes. (The server
   tolerates such bytes for one second after it has closed its side of the connection.)
-- the refusal of an upload, which the client sends to its end before it reads anything.
+- the refusal of an upload, which the client sends to its end before it reads anything."""
 
-    last_bytes_test.py --server PROGRAM
-"""
-
-import base64
 import json
 import os
 import socket
 import sys
 import tempfile
 
-from client_test import tls_in
+from support.certificates import tls_in
+from support.encoding import b64
 from support.lone_server import LoneServer
 from support.program import arguments
 from support.waiting import WAIT_SECONDS
@@ -53,8 +49,8 @@ def read_all(client, between=b""):
 
 
 def check_large_response(server, context):
-    key = base64.b64encode(b"k").decode()
-    value = base64.b64encode(b"v" * VALUE_BYTES).decode()
+    key = b64(b"k")
+    value = b64(b"v" * VALUE_BYTES)
     with connect(server, context) as client:
         client.sendall(request("/v3/kv/put", {"key": key, "value": value}))
         read_all(client)

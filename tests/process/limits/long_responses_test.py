@@ -1,10 +1,6 @@
-#!/usr/bin/python3 -B
 """Many clients ask for one long value, with v2 or with a watch of v3, and read
 nothing. The server stays near --client-memory-bytes and serves short requests. Once the clients
-read, each gets its whole response, unless the server has closed it for stalling.
-
-    long_responses_test.py --server PROGRAM
-"""
+read, each gets its whole response, unless the server has closed it for stalling."""
 
 import concurrent.futures
 import http.client
@@ -12,9 +8,11 @@ import json
 import sys
 import tempfile
 
-from member import MEGABYTE, Member, Wrong, text, wait_for
+from support.clients.v2_client import ask, begin, statistics
+from support.encoding import b64
+from support.member import MEGABYTE, Member
 from support.program import arguments
-from v2_client import ask, begin, expect, statistics
+from support.waiting import Wrong, expect, wait_for
 
 MEMORY = 48 * MEGABYTE
 # Larger than the socket buffers, and 300 MB for all clients together.
@@ -102,13 +100,13 @@ def streams(member):
 
 
 def watches_of_v3(member):
-    request = json.dumps({"create_request": {"key": text("long")}})
+    request = json.dumps({"create_request": {"key": b64("long")}})
     responses = [client.getresponse() for client in crowd(member, "POST", "/v3/watch", request)]
     for response in responses:
         expect("the first message", json.loads(response.readline())["result"]["created"], True)
     member.put("long", VALUE)
     member.put("long", "short")
-    expected = [text(VALUE), text("short")]
+    expected = [b64(VALUE), b64("short")]
 
     def read(response):
         events = []

@@ -1,12 +1,11 @@
-#!/usr/bin/python3 -B
 """A client may send any number of keep-alives at once. The member then reads them more slowly."""
 
 import json
 import socket
 import struct
 
-from hostile import frames
-from member_case import MemberCase, main
+from support.cases.member_case import MemberCase, main
+from support.clients import frames
 from support.cluster import lead
 from support.waiting import WAIT_SECONDS
 

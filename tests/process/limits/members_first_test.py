@@ -1,9 +1,5 @@
-#!/usr/bin/python3 -B
 """Clients take all connections that they can get. Members and monitors still get theirs, and a
-crowd of keep-alives at a follower does not use up the descriptors of either member.
-
-    members_first_test.py --server PROGRAM
-"""
+crowd of keep-alives at a follower does not use up the descriptors of either member."""
 
 import http.client
 import resource
@@ -11,10 +7,12 @@ import socket
 import sys
 import tempfile
 
-from cluster_member import kept_in_sight, leader_of, make_members
-from grpc_calls import Client, expect, learn_messages
-from member import WAIT_SECONDS, free_port
+from support.clients.grpc_calls import Client, learn_messages
+from support.cluster import kept_in_sight, leader_of
+from support.cluster_member import make_members
+from support.ports import free_port
 from support.program import arguments
+from support.waiting import WAIT_SECONDS, expect
 
 DESCRIPTORS = 300
 

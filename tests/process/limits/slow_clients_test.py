@@ -1,24 +1,21 @@
-#!/usr/bin/python3 -B
-"""A slow client hurts only itself, and the account is empty again once it has left.
-
-    slow_clients_test.py --server PROGRAM --ctl PROGRAM
-"""
+"""A slow client hurts only itself, and the account is empty again once it has left."""
 
 import concurrent.futures
 import contextlib
 import json
 import socket
 import struct
-import subprocess
 import threading
 import time
 
-from hostile import frames
-from hostile.frames import bytes_field, frame
-from member import MEGABYTE, WAIT_SECONDS, text, wait_for
-from member_case import MemberCase, main
-from support.program import take_program
-from v2_client import begin
+from support.cases.member_case import MemberCase, main
+from support.clients import frames
+from support.clients.frames import bytes_field, frame
+from support.clients.v2_client import begin
+from support.ctl import endpoints, run_ctl
+from support.encoding import b64
+from support.member import MEGABYTE
+from support.waiting import WAIT_SECONDS, wait_for
 
 MEMORY = 16 * MEGABYTE
 HELD, SHED = "quorate_client_memory_bytes", "quorate_client_connections_shed_total"
@@ -26,7 +23,7 @@ PUT, WATCH = b"/etcdserverpb.KV/Put", b"/etcdserverpb.Watch/Watch"
 
 
 def prefix(name):
-    return {"key": text(name + "/"), "range_end": text(name + "0")}
+    return {"key": b64(name + "/"), "range_end": b64(name + "0")}
 
 
 class Burst:
@@ -79,7 +76,6 @@ class Burst:
 
 
 class OnTheMainThread(MemberCase):
-    ctl = ""
     threads = 0
 
     def setUp(self):
@@ -112,8 +108,8 @@ class OnTheMainThread(MemberCase):
         return len(self.server.ask("kv/range", prefix(name))["kvs"])
 
     def findings(self):
-        status = subprocess.run([self.ctl, f"--endpoints={self.server.url}", "status", "-wjson",
-                                 "--command-timeout=20s"], capture_output=True, check=False)
+        status = run_ctl(endpoints(self.server), "status", "-wjson", "--command-timeout=20s",
+                         text=False)
         return [each["kind"] for each in json.loads(status.stdout)["findings"]]
 
     def test_stalled_watchers_keep_their_positions_and_nobody_is_closed(self):
@@ -239,5 +235,4 @@ class OnAConnectionThread(OnTheMainThread):
 
 
 if __name__ == "__main__":
-    OnTheMainThread.ctl = take_program("--ctl")
     main()

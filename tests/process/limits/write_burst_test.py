@@ -1,23 +1,19 @@
-#!/usr/bin/python3 -B
-"""Large writes that together exceed the memory for uploads wait for their turn. None is refused.
-
-    write_burst_test.py --server PROGRAM
-"""
+"""Large writes that together exceed the memory for uploads wait for their turn. None is refused."""
 
 import concurrent.futures
 import contextlib
 import json
 import threading
 
-from member import text
-from member_case import MemberCase, main
+from support.cases.member_case import MemberCase, main
+from support.encoding import key_value
 
 MEMORY = 32 << 20  # a quarter of it is for uploads
 CLIENTS = 16
 VALUE = "v" * 750_000
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 WRITES = [("PUT", "/kv/a", VALUE, {}),
-          ("POST", "/v3/kv/put", json.dumps({"key": text("a"), "value": text(VALUE)}), {}),
+          ("POST", "/v3/kv/put", json.dumps(key_value("a", VALUE)), {}),
           ("PUT", "/v2/keys/a?noValueOnSuccess=true", f"value={VALUE}", FORM)]
 
 

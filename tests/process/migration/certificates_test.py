@@ -1,17 +1,16 @@
-#!/usr/bin/python3 -B
-"""A move from etcd works with etcd's certificates, or fails before anything is converted.
-
-    certificates_test.py --quoratectl PROGRAM --server PROGRAM
-"""
+"""A move from etcd works with etcd's certificates, or fails before anything is converted."""
 
 import dataclasses
 import os
 
-from cluster_case import ETCD, ClusterCase, endpoints, main, needs_etcd
-from cluster_member import check_everywhere, start_all, write_again
-from member import free_port
-from member_case import stop
-from security.x509_writer import Certificate, certificates_pem, key_pem, revocation_list
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main, stop
+from support.cluster import start_all
+from support.cluster_member import check_everywhere, write_again
+from support.ctl import endpoints
+from support.etcd import ETCD, needs_etcd
+from support.ports import free_port
+from support.x509_writer import Certificate, certificates_pem, key_pem, revocation_list
 
 CA = Certificate("CN=ca", ("P-256", "ca"), is_ca=True)
 WEAK_CA = Certificate("CN=old ca", ("RSA-1024", "ca"), is_ca=True)

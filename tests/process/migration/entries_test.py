@@ -1,8 +1,5 @@
-#!/usr/bin/python3 -B
 """Unusual requests in a cluster of etcd and Quorate: each kind applies the other's entries as its
 own, and neither proposes an entry that stops the other.
-
-    entries_test.py --server PROGRAM --ctl PROGRAM [unittest's arguments]
 
 Runs the etcd in QUORATE_PEERS, which may have any version from 3.4 to 3.7.
 """
@@ -13,14 +10,15 @@ import json
 import tempfile
 import urllib.request
 
-from cluster_clients import Client as Thread, Ledger
-from cluster_member import change_members, start_all
-from grpc_calls import Client, failure_of, learn_messages
-from member import wait_for
-from member_case import main, stop
 from real_etcd import ETCD, FLAGS, HAS_V2, MINOR, check_same_history, insist, let_lead
-from snapshot_case import SnapshotCase
-from v2_client import ask, ask_on, connect
+from support.cases.member_case import main, stop
+from support.cases.snapshot_case import SnapshotCase
+from support.clients.cluster_clients import Client as Thread, Ledger
+from support.clients.grpc_calls import Client, failure_of, learn_messages
+from support.clients.v2_client import ask, ask_on, connect
+from support.cluster import start_all
+from support.cluster_member import change_members
+from support.waiting import wait_for
 
 
 def setUpModule():

@@ -4,9 +4,10 @@ effect through a member of the other kind. The calls that change the members are
 import hashlib
 import importlib
 
-from grpc_calls import Client, expect, failure_of
-from harness import messages
 from real_etcd import MINOR, insist
+from support.clients import messages
+from support.clients.grpc_calls import Client, failure_of
+from support.waiting import expect
 
 PREFIX = {"key": b"call/", "range_end": b"call0"}
 

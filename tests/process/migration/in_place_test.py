@@ -1,12 +1,8 @@
-#!/usr/bin/python3 -B
 """Quorate starts on etcd's data directory as the same member, and gives it back.
-
-    in_place_test.py --server PROGRAM --ctl PROGRAM [unittest's arguments]
 
 Runs the etcd in QUORATE_PEERS, which may have any version from 3.4 to 3.7.
 """
 
-import base64
 import contextlib
 import glob
 import hashlib
@@ -20,14 +16,17 @@ import tempfile
 import threading
 from unittest import mock
 
-from cluster_clients import PREFIX, Crowd
-from cluster_member import change_members, leader_of, start_all
-from member import WAIT_SECONDS, text, wait_for
-from member_case import lines_of, main, stop
-from snapshot_case import CTL, SnapshotCase
+from support.cases.member_case import lines_of, main, stop
+from support.cases.snapshot_case import SnapshotCase
+from support.clients.cluster_clients import PREFIX, Crowd
+from support.clients.v2_client import ask
+from support.cluster import leader_of, start_all
+from support.cluster_member import change_members
+from support.ctl import ctl_output, endpoints
+from support.encoding import b64, key_value, revisions_of
 from support.etcd import require
 from support.seed import announced_seed
-from v2_client import ask
+from support.waiting import WAIT_SECONDS, wait_for
 
 ETCD = require("etcd")
 VERSION = subprocess.check_output([ETCD, "--version"], text=True).split()[2]
@@ -35,7 +34,7 @@ HAS_V2 = VERSION < "3.6"
 FLAGS = ["--logger=zap", *(["--enable-v2"] if HAS_V2 else [])]
 # Snapshots fall between the writes, so the v2 store on disk lags behind the database.
 OFTEN = "--snapshot-count=25"
-EVERYTHING = {"key": text("\0"), "range_end": text("\0")}
+EVERYTHING = {"key": b64("\0"), "range_end": b64("\0")}
 SERVES = "serving client traffic insecurely"
 NOBODY = 65534
 
@@ -62,8 +61,8 @@ def without_ttl(node):
 
 def hash_of(member, revision=0):
     """Asks over gRPC, because etcd 3.4 has no such route in its gateway."""
-    printed = subprocess.check_output([CTL, f"--endpoints={member.url}", "endpoint", "hashkv",
-                                       f"--rev={revision}", "--write-out=json"])
+    printed = ctl_output(endpoints(member), "endpoint", "hashkv", f"--rev={revision}",
+                         "--write-out=json")
     hashed = json.loads(printed)[0]["HashKV"]
     return hashed["hash"], hashed["compact_revision"]
 
@@ -87,13 +86,13 @@ def state_of(member):
 
 def fill(member, tag):
     lease = member.ask("lease/grant", {"TTL": 600})["ID"]
-    member.ask("kv/put", {"key": text(f"{tag}/leased"), "lease": lease})
+    member.put(f"{tag}/leased", lease=lease)
     for number in range(20):
         revision = member.put(f"{tag}/{number % 7}", f"{tag} {number}")
         if HAS_V2:
             ask(member, "POST", f"/{tag}/queue", value=f"<ü> {number}", ttl=3600)
     member.ask("kv/compaction", {"revision": revision - 5, "physical": True})
-    member.ask("kv/deleterange", {"key": text(f"{tag}/0")})
+    member.ask("kv/deleterange", {"key": b64(f"{tag}/0")})
     member.put(f"{tag}/last", "acknowledged")
     return lease
 
@@ -379,7 +378,7 @@ class InPlace(SnapshotCase):
     def test_a_rollback_and_a_snapshot_take_no_more_space_than_etcd_took(self):
         member, = self.etcds("a")
         for number in range(10):
-            puts = [{"request_put": {"key": text(f"{number}/{n}"), "value": text("v" * 4200)}}
+            puts = [{"request_put": key_value(f"{number}/{n}", "v" * 4200)}
                     for n in range(100)]
             member.ask("kv/txn", {"success": puts})
         self.ctl(f"--endpoints={member.url}", "defrag")
@@ -442,7 +441,7 @@ class InPlace(SnapshotCase):
     def test_a_cluster_moves_one_member_at_a_time_and_back(self):
         members = self.etcds("abc", "--snapshot-count=200", "--bcrypt-cost=4")
         lease = members[0].ask("lease/grant", {"TTL": 20})["ID"]
-        members[0].ask("kv/put", {"key": text("renewed"), "value": text("yes"), "lease": lease})
+        members[0].put("renewed", "yes", lease=lease)
         renewer = Renewer(members, lease)
         self.addCleanup(renewer.must_stop.set)
         crowd = Crowd(members, announced_seed())
@@ -488,9 +487,8 @@ class InPlace(SnapshotCase):
 
 
 def written_keys(member):
-    found = member.ask("kv/range", {"key": text(PREFIX), "range_end": text(PREFIX[:-1] + "0")})
-    return {base64.b64decode(pair["key"]).decode(): int(pair["mod_revision"])
-            for pair in found["kvs"]}
+    found = member.ask("kv/range", {"key": b64(PREFIX), "range_end": b64(PREFIX[:-1] + "0")})
+    return revisions_of(found)
 
 
 if __name__ == "__main__":

@@ -1,12 +1,9 @@
-#!/usr/bin/python3 -B
 """Three etcds become three quorates and go back, one member at a time: first through learners, then
 in place. Clients write, read, watch, renew a lease, add users and use v2 all the while.
 
 While the cluster has both kinds, each kind leads, sends snapshots to the other, is killed, is cut
 off, and gets every call of the API. After each step, no acknowledged write is missing on any
 member, the lease lives, and HashKV is equal. At the end, the watchers have heard every event.
-
-    journey_test.py --server PROGRAM --ctl PROGRAM
 
 Runs the etcd in QUORATE_PEERS, which may have any version from 3.4 to 3.7.
 """
@@ -16,22 +13,22 @@ import glob
 import http.client
 import json
 import shutil
-import subprocess
 import sys
 import tempfile
 import time
 
-from cluster_clients import PREFIX, Client, Crowd, Ledger
-from cluster_member import kept_in_sight, start_all
-from cluster_network import SMALL_LOG, Machine, make_networks, run_inside
 from every_call import NotingClient, all_methods, send_every_call, value_at
-from grpc_calls import expect, failure_of, learn_messages
-from member import MEGABYTE, WAIT_SECONDS, wait_for
-from real_etcd import (ETCD, FLAGS, HAS_V2, MINOR, check_same_history, insist, leader_among,
-                       let_lead)
+from real_etcd import ETCD, FLAGS, HAS_V2, MINOR, check_same_history, insist, leader_among, let_lead
+from support.clients.cluster_clients import PREFIX, Client, Crowd, Ledger
+from support.clients.grpc_calls import failure_of, learn_messages
+from support.clients.v2_client import ask, ask_on
+from support.cluster import kept_in_sight, start_all
+from support.cluster_network import SMALL_LOG, Machine, make_networks, run_inside
+from support.ctl import ctl_output
+from support.member import MEGABYTE
 from support.program import arguments
 from support.seed import announced_seed
-from v2_client import ask, ask_on
+from support.waiting import WAIT_SECONDS, expect, wait_for
 
 KINDS = ("etcd", "quorate")
 LEASE_SECONDS = 15  # far shorter than the test
@@ -208,8 +205,7 @@ class Journey:
         member.kill()
         self.crowd.await_writes(10)
         if member.kind == "quorate":
-            subprocess.run([self.args.ctl, "migrate", "to-etcd", f"--data-dir={member.directory}"],
-                           check=True, stdout=subprocess.DEVNULL)
+            ctl_output("migrate", "to-etcd", f"--data-dir={member.directory}")
         member.become(other_than(member.kind))
         member.start()
         expect("the member's id", member.id(), member.number)

@@ -1,16 +1,16 @@
-#!/usr/bin/python3 -B
-"""`migrate check` reports after the first move what would otherwise fail only after the last.
-
-    last_etcd_test.py --quoratectl PROGRAM --server PROGRAM    QUORATE_PEERS=DIR in the environment
-"""
+"""`migrate check` reports after the first move what would otherwise fail only after the last."""
 
 import subprocess
 
-from cluster_case import ETCD, ClusterCase, endpoints, main, needs_etcd, wait_for
-from cluster_member import start_all, write_again
-from member import free_port
-from member_case import stop
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main, stop
 from support.certificates import issue
+from support.cluster import start_all
+from support.cluster_member import write_again
+from support.ctl import endpoints
+from support.etcd import ETCD, needs_etcd
+from support.ports import free_port
+from support.waiting import wait_for
 
 SUITE = "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA"
 

@@ -1,9 +1,9 @@
 """The etcd in QUORATE_PEERS, which may have any version from 3.4 to 3.7, and what tests ask of
 members of both kinds. Importing this module skips the test if there is no etcd."""
 
-from grpc_calls import expect, failure_of
-from member import wait_for
+from support.clients.grpc_calls import failure_of
 from support.etcd import etcd_version, require
+from support.waiting import expect, wait_for
 
 ETCD = require("etcd")
 MINOR = etcd_version()[1]

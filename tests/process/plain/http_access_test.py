@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""Who may use the routes under /kv/: logins, permissions, and pages in a browser.
-
-    http_access_test.py --server PROGRAM
-"""
+"""Who may use the routes under /kv/: logins, permissions, and pages in a browser."""
 
 import json
 import os
@@ -10,12 +6,13 @@ import signal
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
-from access_client import CHEAP_HASHES, V3_ROOT, basic, enable_v3, must, token
-from cluster_member import leader_of
-from member import free_port, text
-from member_case import MemberCase, main
-from plain_client import curl, metric, put, request, watching
+from support.cases.member_case import MemberCase, main
 from support.certificates import issue, make_ca
+from support.clients.access_client import CHEAP_HASHES, V3_ROOT, enable_v3, must, token
+from support.clients.plain_client import curl, metric, put, request, watching
+from support.cluster import leader_of
+from support.encoding import b64, basic
+from support.ports import free_port
 
 ANN = basic("ann", "pw")
 # For a key that ann may use, and for another one.
@@ -67,7 +64,7 @@ class LoginTest(MemberCase):
     def test_a_user_that_may_only_write_learns_no_value_and_no_revision(self):
         member = self.start()
         as_root(member, "auth/role/grant",
-                {"name": "app", "perm": {"permType": "WRITE", "key": text("w")}})
+                {"name": "app", "perm": {"permType": "WRITE", "key": b64("w")}})
         statuses = [request(member, method, "/kv/w", authorization=ANN, **headers).status
                     for method, headers in (("PUT", {}), ("PUT", {}), ("GET", {}),
                                             ("PUT", {"if_match": '"1"'}), ("DELETE", {}))]

@@ -1,21 +1,19 @@
-#!/usr/bin/python3 -B
-"""Watches under /kv/: server-sent events that resume without loss or repetition.
-
-    http_events_test.py --server PROGRAM
-"""
+"""Watches under /kv/: server-sent events that resume without loss or repetition."""
 
 import signal
 import subprocess
 
-from cluster_member import leader_of
-from member import MEGABYTE, text, wait_for
-from member_case import MemberCase, main, stop
-from plain_client import Events, bytes_of, metric, path_of, put, request, watching
+from support.cases.member_case import MemberCase, main, stop
+from support.clients.plain_client import Events, metric, path_of, put, request, watching
+from support.cluster import leader_of
+from support.encoding import bytes_of, key_value
+from support.member import MEGABYTE
+from support.waiting import wait_for
 
 
 def put_together(member, *keys):
     """Writes the keys in one revision, and returns it."""
-    puts = [{"request_put": {"key": text(key), "value": text("v")}} for key in keys]
+    puts = [{"request_put": key_value(key, "v")} for key in keys]
     return int(member.ask("kv/txn", {"success": puts})["header"]["revision"])
 
 

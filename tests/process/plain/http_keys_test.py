@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""Stores, reads, lists and deletes keys under /kv/. The JSON gateway shows what the store holds.
-
-    http_keys_test.py --server PROGRAM
-"""
+"""Stores, reads, lists and deletes keys under /kv/. The JSON gateway shows what the store holds."""
 
 import base64
 import contextlib
@@ -10,9 +6,11 @@ import os
 import socket
 from concurrent.futures import ThreadPoolExecutor
 
-from member import MEGABYTE, WAIT_SECONDS, wait_for
-from member_case import MemberCase, main
-from plain_client import bytes_of, connect, curl, metric, path_of, put, request
+from support.cases.member_case import MemberCase, main
+from support.clients.plain_client import connect, curl, metric, path_of, put, request
+from support.encoding import bytes_of
+from support.member import MEGABYTE
+from support.waiting import WAIT_SECONDS, wait_for
 
 ALL_BYTES = bytes(range(256))
 STATUS = ("-o", os.devnull, "-w", "%{http_code}")

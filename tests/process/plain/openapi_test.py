@@ -1,18 +1,15 @@
-#!/usr/bin/python3 -B
 """Holds docs/openapi.yaml against the server: the same methods and parameters, every status that
-the file names, and responses that fit its schemas.
-
-    openapi_test.py --server PROGRAM
-"""
+the file names, and responses that fit its schemas."""
 
 import pathlib
 
 import jsonschema
 import yaml
 
-from access_client import CHEAP_HASHES, basic, enable_v3
-from member_case import MemberCase, main, stop
-from plain_client import put, request, watching
+from support.cases.member_case import MemberCase, main, stop
+from support.clients.access_client import CHEAP_HASHES, enable_v3
+from support.clients.plain_client import put, request, watching
+from support.encoding import basic
 
 DOCUMENT = yaml.safe_load(
     (pathlib.Path(__file__).resolve().parents[3] / "docs" / "openapi.yaml").read_text())

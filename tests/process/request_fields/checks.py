@@ -5,8 +5,9 @@ import http.client
 import json
 import urllib.parse
 
-from grpc_calls import Client, failure_of, messages
-from member import WAIT_SECONDS
+from support.clients import messages
+from support.clients.grpc_calls import Caller, Client, failure_of
+from support.waiting import WAIT_SECONDS
 
 
 def shows(*groups):
@@ -17,13 +18,13 @@ def shows(*groups):
     return mark
 
 
-class Server:
+class Server(Caller):
     """Records the fields that are sent, so that no check can list a field that it does not use."""
 
     def __init__(self, member):
+        super().__init__(Client(member))
         self.member = member
         self.sent = set()
-        self._client = Client(member)
 
     def _note(self, message):
         for field, value in message.ListFields():
@@ -49,9 +50,6 @@ class Server:
     def stream(self, method, *requests):
         self._note_call(method, requests, ())
         return self._client.stream(method, *requests)
-
-    def put(self, key, value=b"", **options):
-        return self.call("KV/Put", key=key, value=value, **options)["header"]["revision"]
 
     def get(self, key):
         return self.call("KV/Range", key=key).get("kvs", [None])[0]

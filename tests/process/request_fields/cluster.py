@@ -1,7 +1,7 @@
 """The fields of Cluster and Maintenance, and those that matter only without a quorum."""
 
-from grpc_calls import expect
-from member import free_port, wait_for
+from support.ports import free_port
+from support.waiting import expect, wait_for
 
 from .checks import shows
 

@@ -1,6 +1,7 @@
 """The fields of KV, Watch and Lease."""
 
-from grpc_calls import expect, failure_of
+from support.clients.grpc_calls import failure_of
+from support.waiting import expect
 
 from .checks import shows
 

@@ -1,6 +1,6 @@
 """Metadata that concerns every call, and the health service."""
 
-from grpc_calls import expect
+from support.waiting import expect
 
 from .checks import shows
 

@@ -1,6 +1,6 @@
 """The fields of Lock and Election."""
 
-from grpc_calls import expect
+from support.waiting import expect
 
 from .checks import shows
 

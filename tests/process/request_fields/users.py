@@ -1,6 +1,6 @@
 """The fields of Auth, and the metadata that carries a token."""
 
-from grpc_calls import expect
+from support.waiting import expect
 
 from .checks import shows
 

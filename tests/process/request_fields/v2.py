@@ -2,7 +2,7 @@
 
 import json
 
-from grpc_calls import expect
+from support.waiting import expect
 
 from .checks import shows
 

@@ -1,16 +1,14 @@
-#!/usr/bin/python3 -B
 """Walks the table "Access by endpoint" of docs/security.md: each path in each mode with each login.
-
-    access_table_test.py --server PROGRAM
 """
 
 import re
 
-from access_client import (CHEAP_HASHES, V2_ROOT, basic, enable_v2, enable_v3, is_admitted,
-                           remove_guest_role, token)
-from access_table import read_table, requests_by_path
-from member import free_port
-from member_case import MemberCase, main
+from support.access_table import read_table, requests_by_path
+from support.cases.member_case import MemberCase, main
+from support.clients.access_client import (CHEAP_HASHES, V2_ROOT, enable_v2, enable_v3, is_admitted,
+                                           remove_guest_role, token)
+from support.encoding import basic
+from support.ports import free_port
 
 CLIENTS_OF = {
     "user": {"v3 user", "v3 root"},

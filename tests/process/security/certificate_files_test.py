@@ -1,16 +1,14 @@
-#!/usr/bin/python3 -B
-"""What the server and the command line make of the files of certificates and keys.
-
-    certificate_files_test.py --quoratectl PROGRAM --server PROGRAM
-"""
+"""What the server and the command line make of the files of certificates and keys."""
 
 import os
 
-from cluster_case import ClusterCase, endpoints, main
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.ctl import endpoints
 from cryptography.hazmat.primitives import serialization
-from member import free_port
-from x509_writer import (BMP, Certificate, certificates_pem, key_pem, pem, private_key,
-                         public_bytes, revocation_list)
+from support.ports import free_port
+from support.x509_writer import (BMP, Certificate, certificates_pem, key_pem, pem, private_key,
+                                 public_bytes, revocation_list)
 
 ROOT = Certificate("CN=root ca", ("P-256", "root"), is_ca=True)
 MIDDLE = Certificate("CN=middle ca", ("P-256", "middle"), ROOT, is_ca=True)

@@ -1,8 +1,7 @@
-#!/usr/bin/python3 -B
 """Offers generated chains of certificates to etcd and to Quorate, in both roles, and compares who
 gets in.
 
-    certificate_rules_test.py --server PROGRAM --ctl PROGRAM [--seed N] [--cases N]
+    scripts/test tests/process/security/certificate_rules_test.py [--seed N] [--cases N]
 
 QUORATE_PEERS names etcd 3.4 or 3.5. The clients of v2 serve here, because they report a
 failed handshake at once.
@@ -25,11 +24,15 @@ import threading
 
 import chains
 import odd_chains
-from cluster_member import ClusterMember, kept_in_sight
-from member import WAIT_SECONDS, Wrong, free_port
+from support.cluster import kept_in_sight
+from support.cluster_member import ClusterMember
+from support.ctl import run_ctl
 from support.etcd import require
-from support.program import arguments, enter_namespaces
-from x509_writer import Certificate, certificates_pem, key_pem, revocation_list
+from support.namespaces import enter_namespaces
+from support.ports import free_port
+from support.program import arguments
+from support.waiting import WAIT_SECONDS, Wrong
+from support.x509_writer import Certificate, certificates_pem, key_pem, revocation_list
 
 ETCD = require("etcd")
 DOCS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../docs/security.md")
@@ -93,10 +96,9 @@ class Store:
         return False
 
     def _succeeds(self, url, *flags):
-        done = subprocess.run(
-            [self._ctl, "--no-sync", f"--timeout={WAIT_SECONDS}s",
-             f"--total-timeout={WAIT_SECONDS}s", f"--endpoints={url}", *flags, "member", "list"],
-            env={"ETCDCTL_API": "2"}, capture_output=True, check=False)
+        done = run_ctl("--no-sync", f"--timeout={WAIT_SECONDS}s",
+                       f"--total-timeout={WAIT_SECONDS}s", f"--endpoints={url}", *flags, "member",
+                       "list", program=self._ctl, env={"ETCDCTL_API": "2"}, text=False)
         if done.returncode < 0:
             raise Wrong(f"{self._ctl} ended by signal {-done.returncode}: {done.stderr}")
         return done.returncode == 0

@@ -4,7 +4,7 @@ differs from etcd on purpose."""
 import dataclasses
 import itertools
 
-from x509_writer import BMP, PEM_STYLES, PRINTABLE, UTF8, Certificate
+from support.x509_writer import BMP, PEM_STYLES, PRINTABLE, UTF8, Certificate
 
 ALLOWED_NAME = "node"  # on the peer port
 ALLOWED_HOST = "node.site"  # on the client port

@@ -1,8 +1,4 @@
-#!/usr/bin/python3 -B
-"""Over the JSON gateway, a client certificate's common name neither grants nor blocks anything.
-
-    gateway_certificate_test.py --server PROGRAM
-"""
+"""Over the JSON gateway, a client certificate's common name neither grants nor blocks anything."""
 
 import contextlib
 import http.client
@@ -11,10 +7,12 @@ import pathlib
 import re
 import ssl
 
-from access_client import CHEAP_HASHES, enable_v3, send
-from member import WAIT_SECONDS, free_port, text
-from member_case import MemberCase, main
+from support.cases.member_case import MemberCase, main
 from support.certificates import issue, make_ca
+from support.clients.access_client import CHEAP_HASHES, enable_v3, send
+from support.encoding import b64
+from support.ports import free_port
+from support.waiting import WAIT_SECONDS
 
 METHODS = pathlib.Path(__file__).resolve().parents[3] / "server" / "v3" / "methods.cc"
 
@@ -50,9 +48,9 @@ class GatewayCertificateTest(MemberCase):
         self.assertEqual(status, 200, line)
         token = json.loads(line)["token"]
         for prefix in ("/v3", "/v3beta", "/v3alpha"):
-            self.assertEqual(self.post(f"{prefix}/kv/put", {"key": text("a")}, token)[0], 200)
-            self.assertEqual(self.post(f"{prefix}/kv/put", {"key": text("b")}, token)[0], 403)
-        watch = {"create_request": {"key": text("a"), "start_revision": 1}}
+            self.assertEqual(self.post(f"{prefix}/kv/put", {"key": b64("a")}, token)[0], 200)
+            self.assertEqual(self.post(f"{prefix}/kv/put", {"key": b64("b")}, token)[0], 403)
+        watch = {"create_request": {"key": b64("a"), "start_revision": 1}}
         self.assertNotIn("cancel", self.post("/v3/watch", watch, token)[1])
         self.assertEqual(self.post("/v3/auth/user/list", {}, token)[0], 403)
 
@@ -61,12 +59,12 @@ class GatewayCertificateTest(MemberCase):
             login = {"name": "root", "password": password}
             self.assertEqual(self.post("/v3/auth/authenticate", login)[0], 400)
         for token in ("guess", "Bearer", "Bearer guess"):
-            self.assertEqual(self.post("/v3/kv/range", {"key": text("a")}, token)[0], 401)
+            self.assertEqual(self.post("/v3/kv/range", {"key": b64("a")}, token)[0], 401)
 
     def test_without_a_token_every_call_goes_as_for_a_client_without_a_certificate(self):
         paths = re.findall(r'"(/[a-z][a-z/-]+)"', METHODS.read_text())
         self.assertGreater(len(paths), 40)
-        key = text("a")
+        key = b64("a")
         body = {"key": key, "create_request": {"key": key}, "TTL": 600, "name": key,
                 "success": [{"request_put": {"key": key}}]}
         for path in paths:

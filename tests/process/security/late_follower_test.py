@@ -1,18 +1,14 @@
-#!/usr/bin/python3 -B
-"""A follower that has missed `auth enable` lets no guest begin to use v2.
-
-    late_follower_test.py --server PROGRAM
-"""
+"""A follower that has missed `auth enable` lets no guest begin to use v2."""
 
 import http.client
 import sys
 
-from access_client import CHEAP_HASHES
-from cluster_member import leader_of
-from cluster_network import Machine, make_networks, run_inside
-from member import WAIT_SECONDS, wait_for
-from member_case import QUICK, MemberCase, main
-from v2_client import FORM
+from support.cases.member_case import QUICK, MemberCase, main
+from support.clients.access_client import CHEAP_HASHES
+from support.clients.v2_client import FORM
+from support.cluster import leader_of
+from support.cluster_network import Machine, make_networks, run_inside
+from support.waiting import WAIT_SECONDS, wait_for
 
 
 def begin_put(member, path, body):

@@ -6,8 +6,8 @@ import dataclasses
 import itertools
 
 import chains
-from x509_writer import (NULL, PRINTABLE, TRUE, general_name, in_days, integer, name, named_bits,
-                         oid, sequence, tagged)
+from support.x509_writer import (NULL, PRINTABLE, TRUE, general_name, in_days, integer, name,
+                                 named_bits, oid, sequence, tagged)
 
 HOST, SHORT_HOST = "etcd.prod.test", "etcd1"
 PLACES = ("leaf", "middle", "root")

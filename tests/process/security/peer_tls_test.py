@@ -1,9 +1,5 @@
-#!/usr/bin/python3 -B
 """Which certificates a member takes from other members, on its peer port and when it dials. The
-test has a network and an /etc/hosts of its own.
-
-    peer_tls_test.py --server PROGRAM
-"""
+test has a network and an /etc/hosts of its own."""
 
 import contextlib
 import http.client
@@ -13,11 +9,13 @@ import socket
 import ssl
 import sys
 
-import own_names
-from cluster_member import ClusterMember, kept_in_sight
-from member import WAIT_SECONDS, Wrong, free_port, wait_for
+from support import own_names
 from support.certificates import issue, make_ca, revoke
+from support.cluster import kept_in_sight
+from support.cluster_member import ClusterMember
+from support.ports import free_port
 from support.program import arguments
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 HOSTS = "127.0.0.5 five.pods.test alias.test\n127.0.0.6 six.test\n"
 SKIP = "--peer-skip-client-san-verification"

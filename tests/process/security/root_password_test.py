@@ -1,21 +1,17 @@
-#!/usr/bin/python3 -B
-"""--root-password-file: a store is closed before it serves its first client.
-
-    root_password_test.py --server PROGRAM --ctl PROGRAM [unittest's arguments]
-"""
+"""--root-password-file: a store is closed before it serves its first client."""
 
 import contextlib
 import json
 import os
 import shutil
-import subprocess
 from pathlib import Path
 
-from cluster_member import form, start_all
-from member import Wrong, text, wait_for
-from member_case import MemberCase, main
+from support.cases.member_case import MemberCase, main
+from support.cluster import form, start_all
+from support.ctl import ctl_output, endpoints, run_ctl
+from support.encoding import b64
 from support.etcd import ETCD, needs_etcd
-from support.program import take_program
+from support.waiting import Wrong, wait_for
 
 PASSWORD = "open sésame"
 ROOT = f"--user=root:{PASSWORD}"
@@ -42,8 +38,6 @@ def send(member, path, body):
 
 
 class RootPassword(MemberCase):
-    ctl_program = ""
-
     def member(self, name, *flags):
         return super().member(name, CHEAP, *flags)
 
@@ -52,9 +46,8 @@ class RootPassword(MemberCase):
         return f"--root-password-file={self.path('password')}"
 
     def run_ctl(self, member, *words, stdin=None):
-        return subprocess.run([self.ctl_program, f"--endpoints={member.url}", "--dial-timeout=30s",
-                               "--command-timeout=30s", *words],
-                              stdin=stdin, capture_output=True, text=True, check=False)
+        return run_ctl(endpoints(member), "--dial-timeout=30s", "--command-timeout=30s", *words,
+                       stdin=stdin)
 
     def ctl(self, member, *words):
         done = self.run_ctl(member, *words)
@@ -101,7 +94,7 @@ class RootPassword(MemberCase):
     def test_requests_that_come_before_the_quorum_are_refused(self):
         a, b = form([self.member(name, self.flag()) for name in "ab"])
         a.spawn()
-        early = [send(a, "/v3/kv/put", {"key": text("key")}),
+        early = [send(a, "/v3/kv/put", {"key": b64("key")}),
                  send(a, "/v3/auth/user/add", {"name": "root", "password": "first"})]
         self.assertEqual(send(a, "/v3/inspect/overview", {}).getresponse().status, 503)
         b.spawn()
@@ -113,7 +106,7 @@ class RootPassword(MemberCase):
     def test_a_server_that_is_killed_while_it_hashes_the_password_has_served_nobody(self):
         member, = form([self.member("a", self.flag(), "--wal-segment-bytes=1048576")])
         member.spawn("--bcrypt-cost=31")  # takes days
-        early = send(member, "/v3/kv/put", {"key": text("key")})
+        early = send(member, "/v3/kv/put", {"key": b64("key")})
         wait_for("the first step is in the log", lambda: files_with(member, MARKER))
         self.assertTrue(member.responds("/livez"))
         self.assertFalse(member.responds("/readyz"))
@@ -275,8 +268,7 @@ class RootPassword(MemberCase):
         for name, write in (("a", ["put"]), ("b", ["--v2", "set"])):
             with self.subTest(write):
                 member = self.single(name=name)
-                subprocess.run([self.ctl_program, f"--endpoints={member.url}", *write, "key", "1"],
-                               check=True, capture_output=True)
+                ctl_output(endpoints(member), *write, "key", "1")
                 member.stop()
                 member.environment = IN_IMAGE
                 member.start().put("key", "2")
@@ -346,5 +338,4 @@ class RootPassword(MemberCase):
 
 
 if __name__ == "__main__":
-    RootPassword.ctl_program = take_program("--ctl")
     main()

@@ -1,9 +1,5 @@
-#!/usr/bin/python3 -B
 """CAs, CRLs and token keys change while the members run. The steps are those
-of docs/security.md.
-
-    rotation_test.py --server PROGRAM
-"""
+of docs/security.md."""
 
 import contextlib
 import datetime
@@ -15,10 +11,13 @@ import re
 import ssl
 import tempfile
 
-from cluster_member import await_same_hash, start_all, write_again
-from member import WAIT_SECONDS, Wrong, free_port, text, wait_for
-from member_case import MemberCase, lines_of, main, stop
+from support.cases.member_case import MemberCase, lines_of, main, stop
 from support.certificates import issue, make_ca, openssl, revoke
+from support.cluster import start_all
+from support.cluster_member import await_same_hash, write_again
+from support.encoding import b64
+from support.ports import free_port
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 CURVE = "-pkeyopt ec_paramgen_curve:P-256"
 UNUSABLE = ("a credential file cannot be used; its last valid content stays in use until "
@@ -192,7 +191,7 @@ class TokenKeys(FilesCase):
     def accepts(self, member, token):
         connection = http.client.HTTPConnection(member.host, member.port, timeout=WAIT_SECONDS)
         with contextlib.closing(connection):
-            request = json.dumps({"key": text("k"), "serializable": True})
+            request = json.dumps({"key": b64("k"), "serializable": True})
             connection.request("POST", "/v3/kv/range", request, {"Authorization": token})
             response = connection.getresponse()
             if response.status != 200 and b"invalid auth token" not in response.read():

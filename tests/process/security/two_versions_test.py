@@ -1,29 +1,23 @@
-#!/usr/bin/python3 -B
-"""Neither version of the API is a way around the other one's authentication or quota.
-
-    two_versions_test.py --server PROGRAM --ctl PROGRAM
-"""
+"""Neither version of the API is a way around the other one's authentication or quota."""
 
 import json
 import os
 import pathlib
 import subprocess
 
-from access_client import (CHEAP_HASHES, V2_ROOT, V3_ROOT, basic, enable_v2, enable_v3, must,
-                           remove_guest_role, send, token)
-from member import text
-from member_case import MemberCase, main, stop
-from support.program import take_program
+from support.cases.member_case import MemberCase, main, stop
+from support.clients.access_client import (CHEAP_HASHES, V2_ROOT, V3_ROOT, enable_v2, enable_v3,
+                                           must, remove_guest_role, send, token)
+from support.ctl import endpoints, run_ctl
+from support.encoding import basic, key_value
 
-CTL = take_program("--ctl")
 WARNING = "does not cover the v2 API"
 QUOTA = "--quota-backend-bytes=1000000"
 VALUE = "v" * 100_000
 
 
 def ctl(member, *words):
-    return subprocess.run([CTL, f"--endpoints={member.url}", *words], capture_output=True,
-                          text=True, check=False)
+    return run_ctl(endpoints(member), *words)
 
 
 def set_key(member, key="a", value="1", login=None):
@@ -31,8 +25,7 @@ def set_key(member, key="a", value="1", login=None):
 
 
 def put(member, value, login=None):
-    request = {"key": text("a"), "value": text(value)}
-    return send(member.port, "POST", "/v3/kv/put", request, login)[0]
+    return send(member.port, "POST", "/v3/kv/put", key_value("a", value), login)[0]
 
 
 def restart(member, *flags):

@@ -12,12 +12,12 @@ import threading
 import time
 from typing import NamedTuple
 
-from grpc_calls import Client, grpc
 from soak.checks.history import Version, fingerprint
 from soak.checks.v2 import V2Check
 from soak.clients.connections import TIMEOUT_SECONDS
 from soak.deployment import BUCKET, PASSWORDS, Deployment
 from soak.violation import Violation, await_no_problem
+from support.clients.grpc_calls import Client, grpc
 from support.server import Server
 
 # The age is in whole seconds, and a follower needs two election timeouts to miss its leader.

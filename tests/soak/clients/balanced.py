@@ -5,7 +5,6 @@ import random
 import time
 from typing import Any
 
-from grpc_calls import grpc
 from overload.wire import EVENTS
 from soak.checks.availability import RENEWALS, REQUESTS, AvailabilityCheck
 from soak.checks.history import Version
@@ -14,6 +13,7 @@ from soak.clients.connections import TIMEOUT_SECONDS, open_channel, stub
 from soak.clients.registers import KEYS
 from soak.deployment import Deployment, Json
 from soak.pki import SERVICE
+from support.clients.grpc_calls import grpc
 
 CALL_SECONDS = 10  # longer than the server's own timeout
 LEARNER_REFUSAL = "etcdserver: rpc not supported for learner"

@@ -7,11 +7,12 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
-import grpc_calls
-from grpc_calls import grpc
 from soak.deployment import PASSWORDS, Deployment, Json
 from soak.machine import Machine
 from soak.pki import NAMELESS, Pki
+from support.clients import grpc_calls
+from support.clients.grpc_calls import grpc
+from support.encoding import b64
 
 TIMEOUT_SECONDS = 3
 GATEWAY_PATHS = {
@@ -155,7 +156,7 @@ def _from_json(value: Any, name: str = "") -> Any:
 
 
 def _to_json(request: Json) -> bytes:
-    return json.dumps(request, default=lambda data: base64.b64encode(data).decode()).encode()
+    return json.dumps(request, default=b64).encode()
 
 
 class Gateway(Http):

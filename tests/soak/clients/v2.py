@@ -1,6 +1,5 @@
 """A client that reads, writes, compare-and-swaps and watches a few shared keys of v2."""
 
-import base64
 import json
 
 from soak.checks.audit import Line
@@ -10,10 +9,11 @@ from soak.clients.connections import Connection, Http
 from soak.clients.registers import unique_value
 from soak.deployment import PASSWORDS, Json
 from soak.violation import Violation
+from support.encoding import basic
 
 KEYS = [f"/register{number}" for number in range(3)]
-HEADERS = {"Authorization": "Basic " + base64.b64encode(f"root:{PASSWORDS['root']}".encode())
-           .decode(), "Content-Type": "application/x-www-form-urlencoded"}
+HEADERS = {"Authorization": basic("root", PASSWORDS["root"]),
+           "Content-Type": "application/x-www-form-urlencoded"}
 
 
 class V2Client(Client):

@@ -2,7 +2,8 @@
 
 import subprocess
 
-from support.program import enter_namespaces, skip
+from support.namespaces import enter_namespaces
+from support.program import skip
 
 TAP = "tap0"
 HOST = "10.0.0.1"

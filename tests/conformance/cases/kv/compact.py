@@ -1,7 +1,7 @@
 """Compact: limits, repetition, what remains readable, the hash that goes with it."""
 
-from harness.requests import compact, delete, get, get_all, put
-from harness.steps import Grpc
+from conformance.harness.requests import compact, delete, get, get_all, put
+from conformance.harness.steps import Grpc
 
 
 def hash_kv(revision=0):

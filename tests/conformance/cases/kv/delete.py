@@ -1,6 +1,6 @@
 """DeleteRange: shapes of intervals, previous values, keys that come back."""
 
-from harness.requests import delete, get, get_all, put
+from conformance.harness.requests import delete, get, get_all, put
 
 
 def fill():

@@ -1,7 +1,7 @@
 """Leases as far as Put has to do with them."""
 
-from harness.requests import get, put
-from harness.steps import Grpc
+from conformance.harness.requests import get, put
+from conformance.harness.steps import Grpc
 
 
 def grant(lease, ttl=600):

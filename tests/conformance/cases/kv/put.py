@@ -1,6 +1,6 @@
 """Put with every option."""
 
-from harness.requests import put
+from conformance.harness.requests import put
 
 
 STEPS = [

@@ -1,6 +1,6 @@
 """Range: options alone and together, revisions, shapes of intervals."""
 
-from harness.requests import compact, delete, get, get_all, put
+from conformance.harness.requests import compact, delete, get, get_all, put
 
 SORT_ORDERS = ["NONE", "ASCEND", "DESCEND"]
 SORT_TARGETS = ["KEY", "VERSION", "CREATE", "MOD", "VALUE"]

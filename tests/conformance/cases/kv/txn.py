@@ -1,18 +1,7 @@
 """Txn: comparisons, operations that see each other, nesting, what is refused before it runs."""
 
-from harness.requests import (
-    cmp,
-    compact,
-    delete,
-    get,
-    get_all,
-    op_delete,
-    op_get,
-    op_put,
-    op_txn,
-    put,
-    txn,
-)
+from conformance.harness.requests import (cmp, compact, delete, get, get_all, op_delete, op_get,
+                                          op_put, op_txn, put, txn)
 
 YES = [op_put(b"result", b"yes")]
 NO = [op_put(b"result", b"no")]

@@ -1,6 +1,6 @@
 """v2: users, roles, logins, and who may read and write what."""
 
-from harness.v2 import FLAGS, delete, get, login, page, post, put
+from conformance.harness.v2 import FLAGS, delete, get, login, page, post, put
 
 __all__ = ["FLAGS", "STEPS"]
 

@@ -1,7 +1,7 @@
 """v2: members, machines, statistics."""
 
-from harness.compare import ANYTHING
-from harness.v2 import FLAGS, FORM, JSON, get, page, put
+from conformance.harness.compare import ANYTHING
+from conformance.harness.v2 import FLAGS, FORM, JSON, get, page, put
 
 __all__ = ["FLAGS", "STEPS"]
 

@@ -1,7 +1,7 @@
 """v2: keys, directories, comparisons, times, and what is wrong with parameters."""
 
-from harness.steps import request
-from harness.v2 import FLAGS, delete, form, get, post, put
+from conformance.harness.steps import request
+from conformance.harness.v2 import FLAGS, delete, form, get, post, put
 
 __all__ = ["FLAGS", "STEPS"]
 

@@ -1,7 +1,7 @@
 """v2: a session of a new server from the first key to users and back, in this order."""
 
-from harness.steps import request
-from harness.v2 import FLAGS, FORM, JSON, LongPoll, delete, get, login, page, post, put
+from conformance.harness.steps import request
+from conformance.harness.v2 import FLAGS, FORM, JSON, LongPoll, delete, get, login, page, post, put
 
 __all__ = ["FLAGS", "STEPS"]
 

@@ -3,10 +3,11 @@
 import contextlib
 import dataclasses
 
+from support.encoding import b64
 from sweep.client import Disconnected, Failure, Reported
-from sweep.model import FOLDERS, encoded, folder_range, permission
+from sweep.model import FOLDERS, folder_range, permission
 
-EVERYTHING = {"key": encoded("\0"), "range_end": encoded("\0")}
+EVERYTHING = {"key": b64("\0"), "range_end": b64("\0")}
 OUT_OF_RANGE = 11
 
 
@@ -61,7 +62,7 @@ class Checks:
         return errors
 
     def guests(self):
-        response = self.client.attempt("kv/range", {"key": encoded("none")}, None)
+        response = self.client.attempt("kv/range", {"key": b64("none")}, None)
         same("v3 refuses a guest", "code" in response, True, "OPEN")
         same("v2's status for a guest", self.client.v2("GET", "/", is_root=False)[0], 401, "OPEN")
 
@@ -86,7 +87,7 @@ class Checks:
 
     def old_keys(self):
         client, at = self.client, self.model.compacted
-        gone = client.attempt("kv/range", {"key": encoded("a"), "revision": at - 1}, client.token)
+        gone = client.attempt("kv/range", {"key": b64("a"), "revision": at - 1}, client.token)
         same("the code for a compacted revision", gone.get("code"), OUT_OF_RANGE)
         found = client.ask("kv/range", {**EVERYTHING, "revision": at}).get("kvs", [])
         same("the keys at the compacted revision", found, list(self.model.pairs_at(at).values()))

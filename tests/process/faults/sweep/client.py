@@ -7,6 +7,7 @@ import http.client
 import json
 import urllib.parse
 
+from support.encoding import basic
 from support.waiting import Wrong
 from sweep.model import ROOT_PASSWORD
 
@@ -14,7 +15,7 @@ from sweep.model import ROOT_PASSWORD
 SERVER_ERRORS = (2, 13, 14, 15)
 # A member may repair itself between two requests.
 AFTER_REPAIR = ("invalid auth token", "not supported for learner")
-ROOT_V2 = "Basic " + base64.b64encode(f"root:{ROOT_PASSWORD}".encode()).decode()
+ROOT_V2 = basic("root", ROOT_PASSWORD)
 
 
 class Failure(Wrong):

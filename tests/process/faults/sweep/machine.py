@@ -1,15 +1,11 @@
 """A server of the sweep: its files, its faults, and the ways in which it can exit."""
 
 import contextlib
-import ctypes
-import fcntl
 import glob
 import json
 import os
 import signal
-import socket
 import sqlite3
-import struct
 import subprocess
 
 from support.server import Server
@@ -22,16 +18,6 @@ FLAGS = ("--bcrypt-cost=4", "--value-cache-bytes=1000", "--wal-segment-bytes=655
          "--unsafe-no-fsync", "--reader-threads=1", "--client-threads=0")
 READY = "ready to serve client requests"
 SIGNS_OF_BUGS = ("broken invariant", "terminate called", "Sanitizer")
-CLONE_NEWNET, SIOCSIFFLAGS, IFF_UP = 0x40000000, 0x8914, 1
-
-
-def enter_own_network():
-    """Gives the calling thread and its children a network with only loopback. So all cases can use
-    the ports that the store names, and a flipped bit in a peer URL leads nowhere."""
-    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
-        raise OSError(ctypes.get_errno(), "unshare")
-    with socket.socket() as any_socket:
-        fcntl.ioctl(any_socket, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", IFF_UP))
 
 
 def build_failing_read(directory):

@@ -1,10 +1,11 @@
 """The writes of the sweep, and the state that a server must have after each of them."""
 
-import base64
 import collections
 import copy
 import dataclasses
 import functools
+
+from support.encoding import b64
 
 ROOT_PASSWORD = "root's password"
 FOLDERS = ("a/", "b/", "c/", "long/")
@@ -16,12 +17,8 @@ Request = collections.namedtuple("Request", "path body")
 Write = collections.namedtuple("Write", "request model")  # the model after the request
 
 
-def encoded(text):
-    return base64.b64encode(text.encode()).decode()
-
-
 def folder_range(folder):
-    return {"key": encoded(folder), "range_end": encoded(folder[:-1] + "0")}
+    return {"key": b64(folder), "range_end": b64(folder[:-1] + "0")}
 
 
 def permission(folder):
@@ -65,7 +62,7 @@ class Model:
         before = self.pairs_at(self.revision)
         self.revision += 1
         for key, value in values.items():
-            pair = {"key": encoded(key), "mod_revision": str(self.revision)}
+            pair = {"key": b64(key), "mod_revision": str(self.revision)}
             event = {"type": "DELETE", "kv": pair}
             if value is not None:
                 old = before.get(key, {"create_revision": str(self.revision), "version": 0})
@@ -79,12 +76,12 @@ class Model:
         """The values are in base64."""
         self._change(values, lease)
         return Request("kv/txn", {"success": [
-            {"request_put": {"key": encoded(key), "value": value, "lease": lease}}
+            {"request_put": {"key": b64(key), "value": value, "lease": lease}}
             for key, value in values.items()]})
 
     def delete(self, keys):
         self._change(dict.fromkeys(keys))
-        return Request("kv/txn", {"success": [{"request_delete_range": {"key": encoded(key)}}
+        return Request("kv/txn", {"success": [{"request_delete_range": {"key": b64(key)}}
                                               for key in keys]})
 
     def compact(self, revision):
@@ -170,7 +167,7 @@ class Workload:
         return out
 
     def value(self, size):
-        return base64.b64encode(self.chance.randbytes(size)).decode()
+        return b64(self.chance.randbytes(size))
 
     def some_keys(self, count):
         keys = [f"{folder}key-{number:02}" for folder in FOLDERS[:3] for number in range(25)]
@@ -189,7 +186,7 @@ class Workload:
                 self.free_pages]
 
     def fill(self):
-        filler = base64.b64encode(bytes(FILLER_BYTES)).decode()
+        filler = b64(bytes(FILLER_BYTES))
         for key in self.fillers:
             yield self.model.put({key: filler})
         yield from self.churn(40)

@@ -3,10 +3,10 @@
 import hashlib
 import os
 import random
-import subprocess
 import tempfile
 
 from support.cluster import form
+from support.ctl import run_ctl
 from sweep.checks import Checks, Receipts
 from sweep.client import Client, Failure
 from sweep.machine import Machine
@@ -20,10 +20,8 @@ def restored_finding(options, data, model):
         with open(os.path.join(directory, "snapshot.db"), "wb") as file:
             file.write(data)
         with form([Machine(options, directory, "r")])[0] as machine:
-            restore = subprocess.run(
-                [options.ctl, "snapshot", "restore", file.name, f"--data-dir={machine.directory}",
-                 "--name=r", *machine.cluster_flags([machine])],
-                capture_output=True, text=True, errors="replace", check=False)
+            restore = run_ctl("snapshot", "restore", file.name, f"--data-dir={machine.directory}",
+                              "--name=r", *machine.cluster_flags([machine]), errors="replace")
             if restore.returncode != 0:
                 return f"the restore fails: {restore.stderr.strip()[-300:]}"
             machine.launch()

@@ -4,11 +4,11 @@ import os
 import tempfile
 import unittest
 
-from cluster_member import ClusterMember, start_all
-from member import wait_for
-from support.cluster import QUICK, form
+from support.cluster import QUICK, form, start_all
+from support.cluster_member import ClusterMember
 from support.program import take_program
 from support.side_by_side import SideBySideRunner
+from support.waiting import wait_for
 
 
 def lines_of(member, message):
@@ -60,7 +60,7 @@ class MemberCase(unittest.TestCase):
 
 
 def main(side_by_side=False):
-    """FILE --server PROGRAM [unittest's arguments]"""
+    take_program("--ctl")
     MemberCase.program = take_program("--server")
     unittest.main(module="__main__", warnings="ignore",
                   testRunner=SideBySideRunner if side_by_side else None)

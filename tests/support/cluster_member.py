@@ -2,12 +2,14 @@
 
 import contextlib
 import json
-import subprocess
 import tempfile
 import time
 
-from member import Member, Server, Wrong, text, wait_for
-from support.cluster import form, kept_in_sight, leader_of, start_all  # noqa: F401
+from support.cluster import form, kept_in_sight
+from support.encoding import b64
+from support.member import Member
+from support.server import Server
+from support.waiting import Wrong, wait_for
 
 
 class ClusterMember(Member):
@@ -77,13 +79,6 @@ def change_members(member, change, request):
     wait_for(f"{member.name} takes the change {change}", is_done)
 
 
-def findings_at(ctl, member):
-    """Returns the level and the kind of each finding of `status`."""
-    done = subprocess.run([ctl, f"--endpoints={member.url}", "status", "-w", "json"],
-                          capture_output=True, check=False)
-    return {(each["level"], each["kind"]) for each in json.loads(done.stdout)["findings"]}
-
-
 def write_again(members):
     """Returns the seconds until a write succeeds. Retries: a write to a dead leader is lost."""
     begun = time.monotonic()
@@ -91,7 +86,7 @@ def write_again(members):
     def succeeds():
         connection = members[0].new_connection(timeout=0.3)
         with contextlib.closing(connection), contextlib.suppress(OSError):
-            connection.request("POST", "/v3/kv/put", json.dumps({"key": text("probe")}))
+            connection.request("POST", "/v3/kv/put", json.dumps({"key": b64("probe")}))
             return connection.getresponse().status == 200
         return False
 

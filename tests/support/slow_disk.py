@@ -5,7 +5,7 @@ import os
 import shutil
 import subprocess
 
-from member import wait_for
+from support.waiting import wait_for
 
 
 def strace(delay):

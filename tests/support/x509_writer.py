@@ -1,6 +1,5 @@
 """Writes certificates and CRLs byte by byte, also such as libraries refuse to make."""
 
-import base64
 import dataclasses
 import datetime
 import functools
@@ -10,6 +9,8 @@ import subprocess
 
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, ed448, ed25519, padding, rsa
+
+from support.encoding import b64
 
 # ---- DER
 
@@ -244,7 +245,7 @@ PEM_STYLES = ["strict", "Windows", "empty lines", "one line", "short lines", "bl
 
 
 def pem(label, der, style="strict"):
-    text = base64.b64encode(der).decode()
+    text = b64(der)
     width = {"one line": len(text), "short lines": 30}.get(style, 64)
     lines = [text[at:at + width] for at in range(0, len(text), width)]
     if style == "blanks":

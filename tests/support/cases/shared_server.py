@@ -1,20 +1,16 @@
 """A case whose tests share one server, Quorate or etcd.
 
-    FILE --quoratectl PROGRAM [--server PROGRAM] [--seed N] [unittest's arguments]
-
 Without --server, the server is the etcd that QUORATE_PEERS names.
 """
 
 import argparse
-import os
 import sys
 import tempfile
 import unittest
 
-sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from support.etcd import require  # noqa: E402
-from support.lone_server import LoneServer  # noqa: E402
-from support.seed import default_seed, print_replay  # noqa: E402
+from support.etcd import require
+from support.lone_server import LoneServer
+from support.seed import default_seed, print_replay
 
 options = argparse.Namespace()
 
@@ -46,7 +42,7 @@ class SharedServerCase(unittest.TestCase):
 
 def main():
     parser = argparse.ArgumentParser()
-    parser.add_argument("--quoratectl", required=True, type=os.path.abspath)
+    parser.add_argument("--ctl", required=True)
     parser.add_argument("--server")
     parser.add_argument("--seed", type=int, default=default_seed())
     _, rest = parser.parse_known_args(namespace=options)

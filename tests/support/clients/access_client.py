@@ -1,21 +1,17 @@
 """Requests with a login of either version, and the users that tests of access need."""
 
-import base64
 import contextlib
 import http.client
 import json
 
-from member import WAIT_SECONDS, Wrong, text
-from v2_client import FORM
+from support.clients.v2_client import FORM
+from support.encoding import b64, basic
+from support.waiting import WAIT_SECONDS, Wrong
 
 CHEAP_HASHES = "--bcrypt-cost=4"
 REFUSALS = ("Insufficient credentials", "user name is empty", "permission denied",
             "invalid auth token", "404 page not found", "authentication is on",
             "the password is wrong")
-
-
-def basic(name, password):
-    return "Basic " + base64.b64encode(f"{name}:{password}".encode()).decode()
 
 
 V3_ROOT = basic("root", "three")
@@ -54,7 +50,7 @@ def token(member, name, password):
 
 def enable_v3(member, login=None):
     """Enables v3 auth with root and ann. ann may read and write the keys that begin with "a"."""
-    permission = {"permType": "READWRITE", "key": text("a"), "range_end": text("b")}
+    permission = {"permType": "READWRITE", "key": b64("a"), "range_end": b64("b")}
     for path, body in (("user/add", {"name": "root", "password": "three"}),
                        ("user/grant", {"user": "root", "role": "root"}),
                        ("user/add", {"name": "ann", "password": "pw"}),

@@ -5,20 +5,12 @@ import collections
 import concurrent.futures
 import os
 import subprocess
-import sys
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path.insert(0, os.path.join(TESTS, "conformance"))
-sys.path.append(TESTS)
-from support.ports import free_port  # noqa: E402,F401
-from support.server import Server  # noqa: E402
-from support.waiting import WAIT_SECONDS, Wrong, wait_for  # noqa: E402,F401
+from support.encoding import b64
+from support.server import Server
+from support.waiting import WAIT_SECONDS, Wrong
 
 MEGABYTE = 1 << 20
-
-
-def text(value):
-    return base64.b64encode(value.encode()).decode()
 
 
 class Member(Server):
@@ -30,12 +22,8 @@ class Member(Server):
         self.forms([self], *flags)
         self.start()
 
-    def put(self, key, value):
-        response = self.ask("kv/put", {"key": text(key), "value": text(value)})
-        return int(response["header"]["revision"])
-
     def get(self, key):
-        found = self.ask("kv/range", {"key": text(key)}).get("kvs")
+        found = self.ask("kv/range", {"key": b64(key)}).get("kvs")
         return base64.b64decode(found[0].get("value", "")).decode() if found else None
 
     def put_many(self, pairs):

@@ -7,19 +7,14 @@ import shutil
 import subprocess
 from unittest import mock
 
-import member_case
-import object_store
-from member import wait_for
-from object_store import KEY_ID, SECRET, Proxy, Store
-from support.program import skip, take_program
+from support import object_store
+from support.cases import member_case
+from support.ctl import ctl_output, run_ctl
+from support.object_store import KEY_ID, SECRET, Proxy, Store
+from support.program import skip
+from support.waiting import wait_for
 
-CTL = take_program("--ctl")
 _numbers = itertools.count()
-
-
-def ctl(*words, **variables):
-    return subprocess.run([CTL, *words], capture_output=True, text=True, check=False,
-                          env={**os.environ, **variables})
 
 
 def run(*words, given=b""):
@@ -72,19 +67,17 @@ class BucketCase(member_case.MemberCase):
         return self.store.ask("GET", f"/{self.bucket}/{key}")
 
     def succeeds(self, *words, **variables):
-        done = ctl(*words, **variables)
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return done.stdout
+        return ctl_output(*words, variables=variables)
 
     def fails(self, *words, **variables):
-        done = ctl(*words, **variables)
+        done = run_ctl(*words, variables=variables)
         self.assertNotEqual(done.returncode, 0, done.stdout)
         self.assertNotIn("broken invariant", done.stderr)
         return done.stderr
 
     def histories(self):
-        done = ctl("snapshot", "ls", self.url, "-w", "json",
-                   AWS_ENDPOINT_URL=f"http://127.0.0.1:{self.store.port}")
+        done = run_ctl("snapshot", "ls", self.url, "-w", "json",
+                       variables={"AWS_ENDPOINT_URL": f"http://127.0.0.1:{self.store.port}"})
         return json.loads(done.stdout)["histories"] if done.returncode == 0 else []
 
     def await_uploaded(self, revision):
@@ -106,7 +99,6 @@ class BucketCase(member_case.MemberCase):
 
 
 def main(side_by_side=False):
-    """FILE --server PROGRAM --ctl PROGRAM [unittest's arguments]"""
     if not object_store.IS_INSTALLED or not shutil.which("age") or not shutil.which("zstd"):
         skip(f"needs {object_store.KIND} in QUORATE_STORES, age and zstd")
     BucketCase.store = Store()

@@ -1,6 +1,5 @@
 """A client of the routes under /kv/, and a reader of server-sent events."""
 
-import base64
 import contextlib
 import http.client
 import json
@@ -8,7 +7,7 @@ import subprocess
 import typing
 import urllib.parse
 
-from member import WAIT_SECONDS, Wrong
+from support.waiting import WAIT_SECONDS, Wrong
 
 
 class Reply(typing.NamedTuple):
@@ -26,11 +25,6 @@ class Reply(typing.NamedTuple):
 def path_of(key):
     """The path of a key of any bytes."""
     return "/kv/" + urllib.parse.quote(key, safe="")
-
-
-def bytes_of(row, name):
-    """The key or the value of a listed key or an event."""
-    return row[name].encode() if name in row else base64.b64decode(row[f"{name}_base64"])
 
 
 def header_lines(headers):

@@ -8,7 +8,8 @@ import json
 import random
 import threading
 
-from member import Wrong, text, wait_for
+from support.encoding import b64, key_value, revisions_of
+from support.waiting import Wrong, wait_for
 
 PREFIX = "k/"
 WAIT_SECONDS = 2  # per response; then the client tries another member
@@ -93,7 +94,7 @@ class Client(threading.Thread):
 class Writer(Client):
     def work(self):
         key = self.ledger.next_key()
-        if self.ask("kv/put", {"key": text(key), "value": text(key)}):
+        if self.ask("kv/put", key_value(key, key)):
             self.ledger.acknowledge(key)
         if self.rng.random() < 0.01:
             self.leave()
@@ -106,7 +107,7 @@ class Reader(Client):
         key = self.ledger.any_key(self.rng)
         if key is None:
             return
-        response = self.ask("kv/range", {"key": text(key)})
+        response = self.ask("kv/range", {"key": b64(key)})
         if response is not None and "kvs" not in response:
             raise Wrong(f"{key} was acknowledged, and a later read did not find it: {response}")
         if self.rng.random() < 0.2:
@@ -125,7 +126,7 @@ class Watcher(Client):
         connection = self.connect()
         with contextlib.closing(connection), contextlib.suppress(OSError,
                                                                  http.client.HTTPException):
-            request = {"key": text(PREFIX), "range_end": text(PREFIX[:-1] + "0"),
+            request = {"key": b64(PREFIX), "range_end": b64(PREFIX[:-1] + "0"),
                        "start_revision": self._revision + 1}
             connection.request("POST", "/v3/watch", json.dumps({"create_request": request}))
             response = connection.getresponse()
@@ -197,7 +198,6 @@ class Crowd:
 
 
 def stored_keys(member):
-    response = member.ask("kv/range", {"key": text(PREFIX), "range_end": text(PREFIX[:-1] + "0"),
+    response = member.ask("kv/range", {"key": b64(PREFIX), "range_end": b64(PREFIX[:-1] + "0"),
                                        "keys_only": True})
-    return {base64.b64decode(pair["key"]).decode(): int(pair["mod_revision"])
-            for pair in response["kvs"]}
+    return revisions_of(response)

@@ -17,8 +17,8 @@ import time
 import urllib.parse
 from xml.etree import ElementTree
 
-from member import WAIT_SECONDS, Wrong, free_port, wait_for
-from support.waiting import paused
+from support.ports import free_port
+from support.waiting import WAIT_SECONDS, Wrong, paused, wait_for
 
 KEY_ID, SECRET = "tester", "never-in-a-log/0123+abc"
 KMS_KEY = "backups"  # only MinIO has it

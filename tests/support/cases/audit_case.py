@@ -4,10 +4,10 @@ import itertools
 import json
 import pathlib
 
-from access_client import CHEAP_HASHES
-from member import wait_for
-from member_case import MemberCase
-from plain_client import request
+from support.cases.member_case import MemberCase
+from support.clients.access_client import CHEAP_HASHES
+from support.clients.plain_client import request
+from support.waiting import wait_for
 
 _marks = itertools.count()
 

@@ -3,7 +3,7 @@
 import pathlib
 import re
 
-from member import text
+from support.encoding import b64
 
 PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs" / "security.md"
 
@@ -18,14 +18,14 @@ def read_table():
 
 def requests_by_path(member):
     """A harmless request for each path of the table that needs more than a plain GET."""
-    key = {"key": text("a")}
+    key = {"key": b64("a")}
     urls = {"peerURLs": [member.peer_url]}
     posts = {
         "/v3/kv/*": ("/v3/kv/range", key),
         "/v3/watch": ("/v3/watch", {"create_request": key}),
         "/v3/lease/*": ("/v3/lease/grant", {"TTL": 600}),
         "/v3/lock/*": ("/v3/lock/unlock", key),
-        "/v3/election/*": ("/v3/election/leader", {"name": text("a")}),
+        "/v3/election/*": ("/v3/election/leader", {"name": b64("a")}),
         "/v3/inspect/*": ("/v3/inspect/list", {}),
         "/v3/maintenance/status": ("/v3/maintenance/status", {}),
         "/v3/cluster/member/list": ("/v3/cluster/member/list", {}),

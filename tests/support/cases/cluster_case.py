@@ -7,24 +7,16 @@ import pty
 import select
 import struct
 import subprocess
-import sys
 import termios
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))),
-                                "process"))
-import member_case  # noqa: E402
-from cluster_member import leader_of  # noqa: E402,F401
-from member import WAIT_SECONDS, free_port, wait_for  # noqa: E402,F401
-from support.etcd import ETCD, needs_etcd  # noqa: E402,F401
-from support.lone_server import LoneServer  # noqa: E402
-from support.program import take_program  # noqa: E402
+from support.cases.member_case import MemberCase
+from support.ctl import CTL, endpoints, run_ctl
+from support.etcd import ETCD
+from support.lone_server import LoneServer
+from support.waiting import WAIT_SECONDS, wait_for
 
 ENVIRONMENT = {"PATH": os.environ["PATH"], "TERM": "xterm", "LANG": "C.UTF-8",
                **{name: value for name, value in os.environ.items() if "SAN_OPTIONS" in name}}
-
-
-def endpoints(*members):
-    return "--endpoints=" + ",".join(member.url for member in members)
 
 
 class Terminal:
@@ -58,8 +50,8 @@ class Terminal:
         os.close(self.slave)
 
 
-class ClusterCase(member_case.MemberCase):
-    quoratectl = ""
+class ClusterCase(MemberCase):
+    quoratectl = CTL
 
     def use_etcd(self):
         self.program = ETCD
@@ -71,13 +63,9 @@ class ClusterCase(member_case.MemberCase):
 
     def ctl(self, *words, status=0, **variables):
         """Returns the output, and keeps the errors in self.stderr. `status` may be None."""
-        done = subprocess.run([self.quoratectl, *words], capture_output=True, check=False,
-                              timeout=WAIT_SECONDS, stdin=subprocess.DEVNULL,
-                              env={**ENVIRONMENT, **variables})
+        done = run_ctl(*words, program=self.quoratectl, status=status, timeout=WAIT_SECONDS,
+                       env={**ENVIRONMENT, **variables}, text=False)
         self.status, self.stderr = done.returncode, done.stderr.decode()
-        if status is not None:
-            self.assertEqual(done.returncode, status,
-                             done.stdout.decode(errors="replace") + self.stderr)
         return done.stdout.decode(errors="surrogateescape")
 
     def terminal(self, *words, **variables):
@@ -92,8 +80,3 @@ class ClusterCase(member_case.MemberCase):
                      "role grant-permission app read app/ --prefix", "user grant-role ann app",
                      "auth enable"):
             self.ctl(endpoints(member), *line.split())
-
-
-def main(side_by_side=False):
-    ClusterCase.quoratectl = take_program("--quoratectl")
-    member_case.main(side_by_side)

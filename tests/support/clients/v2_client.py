@@ -6,8 +6,7 @@ import json
 import socket
 import urllib.parse
 
-from member import WAIT_SECONDS, Wrong
-from support.waiting import expect  # noqa: F401
+from support.waiting import WAIT_SECONDS, Wrong
 
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 

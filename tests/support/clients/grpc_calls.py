@@ -3,13 +3,12 @@
 import os
 import threading
 
-from support.cluster import QUICK  # noqa: F401
 from support.program import skip
-from support.waiting import WAIT_SECONDS, expect  # noqa: F401
+from support.waiting import WAIT_SECONDS
 
 try:
     import grpc.experimental  # without the module, "grpc" alone would find the folder tests/grpc
-    from harness import messages
+    from support.clients import messages
 except ImportError as missing:
     skip(f"{missing}; install python3-grpcio and python3-protobuf")
 
@@ -82,3 +81,53 @@ class Client:
     def close(self):
         for channel in self._channels.values():
             channel.close()
+
+
+class Caller:
+    """Calls one member, as nobody or as a user whose password is its name."""
+
+    def __init__(self, client, user=None):
+        self._client = client
+        self._metadata = ()
+        if user:
+            token = self.call("Auth/Authenticate", name=user, password=user)["token"]
+            self._metadata = (("token", token),)
+
+    def login(self, user):
+        return Caller(self._client, user)
+
+    def begin(self, method, /, **request):
+        return self._client.begin(method, request, metadata=self._metadata)
+
+    def call(self, method, /, **request):
+        return self.begin(method, **request).result()
+
+    def refusal(self, method, /, **request):
+        """The message of the error; None if the call succeeds."""
+        failure = failure_of(lambda: self.call(method, **request))
+        return failure and failure[1].removeprefix("etcdserver: ")
+
+    def put(self, key, value=b"", **options):
+        return self.call("KV/Put", key=key, value=value, **options)["header"]["revision"]
+
+    def delete(self, key):
+        return self.call("KV/DeleteRange", key=key)["header"]["revision"]
+
+    def put_all(self, keys, value=b""):
+        """Needs a --max-txn-ops that allows so many."""
+        self.call("KV/Txn", success=[{"request_put": {"key": key, "value": value}} for key in keys])
+
+    def add_user(self, name, *permissions):
+        """Each permission is a type, a key and the end of a range."""
+        self.call("Auth/UserAdd", name=name, password=name)
+        self.call("Auth/RoleAdd", name=name)
+        self.call("Auth/UserGrantRole", user=name, role=name)
+        for kind, key, end in permissions:
+            self.call("Auth/RoleGrantPermission", name=name,
+                      perm={"permType": kind, "key": key, "range_end": end})
+
+    def enable_auth(self):
+        """Returns root."""
+        self.add_user("root")
+        self.call("Auth/AuthEnable")
+        return self.login("root")

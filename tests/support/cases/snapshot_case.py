@@ -1,29 +1,20 @@
-"""A MemberCase for the commands that save and read snapshots.
-
-    FILE --server PROGRAM --ctl PROGRAM
-"""
+"""A MemberCase for the commands that save and read snapshots."""
 
 import os
-import subprocess
 
-from member import WAIT_SECONDS
-from member_case import MemberCase
-from support.program import take_program
-
-CTL = take_program("--ctl")
+from support.cases.member_case import MemberCase
+from support.ctl import run_ctl
+from support.waiting import WAIT_SECONDS
 
 
 class SnapshotCase(MemberCase):
-    def run_ctl(self, *words, stdin=b"", **streams):
-        streams = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **streams}
-        return subprocess.run([CTL, *words], input=stdin, cwd=self.directory, check=False,
-                              timeout=WAIT_SECONDS, **streams)
+    def run_ctl(self, *words, stdin=b"", **options):
+        return run_ctl(*words, input=stdin, cwd=self.directory, timeout=WAIT_SECONDS, text=False,
+                       **options)
 
     def ctl(self, *words, stdin=b""):
         """The output of a command that must succeed."""
-        done = self.run_ctl(*words, stdin=stdin)
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return done.stdout
+        return self.run_ctl(*words, stdin=stdin, status=0).stdout
 
     def refused(self, *words, stdin=b""):
         """The message of a command that must fail."""

@@ -6,9 +6,11 @@ import os
 import shutil
 import subprocess
 
-import member_case
-from member import MEGABYTE, Wrong, wait_for
-from support.program import enter_namespaces, skip
+from support.cases import member_case
+from support.member import MEGABYTE
+from support.namespaces import enter_namespaces
+from support.program import skip
+from support.waiting import Wrong, wait_for
 
 
 def takes_puts(member):

@@ -10,9 +10,10 @@ with it.
 import os
 import subprocess
 
-from cluster_member import ClusterMember
-from member import MEGABYTE
-from support.program import enter_namespaces, skip
+from support.cluster_member import ClusterMember
+from support.member import MEGABYTE
+from support.namespaces import enter_namespaces, hold_namespaces
+from support.program import skip
 
 DISK_BYTES = 150 * MEGABYTE
 SMALL_LOG = f"--wal-segment-bytes={4 * MEGABYTE}"
@@ -56,12 +57,7 @@ class Machine(ClusterMember):
                         "tmpfs", self._disk], check=True)
         self.directory = os.path.join(self._disk, "data")
         self._others = os.path.join(self._disk, "others")
-        # This process keeps the member's network namespace alive.
-        self._holder = subprocess.Popen(["unshare", "--net", "cat"], stdin=subprocess.PIPE,
-                                        stdout=subprocess.PIPE)
-        self._holder.stdin.write(b"\n")
-        self._holder.stdin.flush()
-        self._holder.stdout.readline()
+        self._holder = hold_namespaces("--net")
         self._inside = ["nsenter", f"--net=/proc/{self._holder.pid}/ns/net"]
         self._plug_in("others", f"10.9.1.{number}")
         self._plug_in("clients", self.host)

@@ -1,7 +1,6 @@
 """Namespaces in which a test has its own loopback interface, /etc/hosts and name server. No other
 program sees them, and they end with the test."""
 
-import fcntl
 import os
 import shutil
 import socket
@@ -11,6 +10,7 @@ import sys
 import tempfile
 import threading
 
+from support.namespaces import can_unshare, raise_loopback, unshare
 from support.program import skip
 
 TYPE_A, TYPE_SRV = 1, 33
@@ -23,12 +23,12 @@ def run_inside(main, options=()):
     if INSIDE in os.environ:
         return main()
     folder = tempfile.mkdtemp(prefix="quorate-names-")
-    command = ["unshare", "--net", "--mount", *options]
-    command += [] if os.geteuid() == 0 else ["--map-root-user"]
+    options = ["--net", "--mount", *options]
+    options += [] if os.geteuid() == 0 else ["--map-root-user"]
     try:
-        if subprocess.run([*command, "true"], capture_output=True, check=False).returncode != 0:
+        if not can_unshare(*options):
             skip("no namespaces for network and mounts here")
-        return subprocess.run([*command, sys.executable, *sys.orig_argv[1:]], check=False,
+        return subprocess.run([*unshare(*options), sys.executable, *sys.orig_argv[1:]], check=False,
                               env={**os.environ, INSIDE: folder}).returncode
     finally:
         shutil.rmtree(folder)
@@ -48,9 +48,7 @@ def _replace_file(path, text):
 def use_own_names(hosts):
     """From now on, names resolve through `hosts` (an address and a name per line) and through a
     name server on 127.0.0.1."""
-    request = struct.pack("16sh14x", b"lo", 1)  # struct ifreq; IFF_UP
-    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as any_socket:
-        fcntl.ioctl(any_socket, 0x8914, request)  # SIOCSIFFLAGS
+    raise_loopback()
     _replace_file("/etc/hosts", "127.0.0.1 localhost\n" + hosts)
     _replace_file("/etc/resolv.conf", "nameserver 127.0.0.1\n")
     _replace_file("/etc/nsswitch.conf", "hosts: files dns\n")

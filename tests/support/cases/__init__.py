@@ -1,0 +1,1 @@
+"""Base classes of unittest cases."""

@@ -28,7 +28,7 @@ std::optional<Descendant> read_process(int id) {
   return process;
 }
 
-std::string link_target(const std::string& path) {
+std::string proc_link(const std::string& path) {
   std::error_code unknown;
   return std::filesystem::read_symlink(path, unknown).string();
 }
@@ -36,7 +36,7 @@ std::string link_target(const std::string& path) {
 }  // namespace
 
 std::vector<Descendant> descendants() {
-  if (link_target("/proc/self") != std::to_string(::getpid())) return {};
+  if (proc_link("/proc/self") != std::to_string(::getpid())) return {};
   std::map<int, std::vector<Descendant>> children;
   std::error_code error;
   for (std::filesystem::directory_iterator entry{"/proc", error}, end; !error && entry != end;
@@ -54,8 +54,8 @@ std::vector<Descendant> descendants() {
 }
 
 bool shares_descriptor(int process, int descriptor) {
-  return link_target(fmt::format("/proc/{}/fd/{}", process, descriptor)) ==
-         link_target(fmt::format("/proc/self/fd/{}", descriptor));
+  return proc_link(fmt::format("/proc/{}/fd/{}", process, descriptor)) ==
+         proc_link(fmt::format("/proc/self/fd/{}", descriptor));
 }
 
 }  // namespace quorate::ctl

@@ -147,7 +147,7 @@ process_tests = {
   'lifecycle/start_scripts' : {'timeout' : 300},
   'lifecycle/stop' : {},
   'lifecycle/surroundings' : {},
-  'limits/crowd' : {},
+  'limits/crowd' : {'args' : with_ctl},
   'limits/full_memory' : {},
   'limits/huge_value' : {'timeout' : 300, 'suite' : 'on-demand'},  # moves over a gigabyte
   'limits/large_requests' : {},

@@ -7,6 +7,7 @@ import socket
 import sys
 import tempfile
 
+from support.ctl import endpoints, run_ctl
 from support.lone_server import LoneServer
 from support.program import arguments
 from support.waiting import WAIT_SECONDS, wait_for
@@ -59,6 +60,9 @@ def check_many_connections(server):
     expect(all(is_served(client) for client in served), "those who are served stay so")
     lines = lines_about(server, "too many connections")
     expect(1 <= len(lines) <= 10, f"the log says it in {len(lines)} lines")
+    said = run_ctl(endpoints(server), "status", f"--command-timeout={WAIT_SECONDS}s").stdout
+    expect("closes new client connections" in said and "force-new-cluster" not in said,
+           f"status says: {said}")
     for client in clients:
         client.close()
 
@@ -77,7 +81,7 @@ def check_no_descriptor(server):
 
 
 def main():
-    args = arguments()
+    args = arguments("ctl")
     with tempfile.TemporaryDirectory(prefix="quorate-crowd-") as directory:
         limited = ["sh", "-c", f'ulimit -n {DESCRIPTORS} && exec "$@"', "sh"]
         with LoneServer("quorate", args.server, [], directory, through=limited) as server:

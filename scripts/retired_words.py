@@ -109,7 +109,7 @@ KEPT_IN = {
     "founders": ("server/bootstrap/probe/wire.cc",),
     "occasion": ("server/backup/snapshot_label.cc",),
     # In its sense of grammar.
-    "sentence": ("docs/developing.md",),
+    "sentence": ("docs/CONTRIBUTING.md",),
 }
 _UNCHECKED = ("proto/", "scripts/retired_words.py", "tests/bench/")
 

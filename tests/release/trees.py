@@ -9,7 +9,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 SERVER, CTL, WAL_DUMP = "server/quorate", "ctl/quoratectl", "server/wal/quorate-wal-dump"
-DEVELOPER_PAGES = ("architecture.md", "developing.md", "testing.md")
+DEVELOPER_PAGES = ("architecture.md", "CONTRIBUTING.md", "developing.md", "testing.md")
 
 
 class CannotRun(Exception):

@@ -1,1 +1,1 @@
-"""All code that the Python tests of several folders share. docs/developing.md has a map."""
+"""All code that the Python tests of several folders share. docs/CONTRIBUTING.md has a map."""

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "common/text/hex.h"
+#include "common/version.h"
 #include "proto/raft.pb.h"
 #include "server/membership/member_json.h"
 #include "server/replica/apply/cluster_keys.h"
@@ -30,6 +31,13 @@ void say_member_change(const raftpb::ConfChange& change, bool was_known,
 
 Result<Applied> StateMachine::run(const Work& /*work*/,
                                   const membershippb::ClusterVersionSetRequest& request) {
+  // Until the version is decided, entries may have had only the hash, which etcd 3.4 ignores.
+  if (!is_decided(cluster_version_) && minor_of(request.ver()) == 4 &&
+      access().store().respond(etcdserverpb::AuthUserListRequest{}).users_size() > 0) {
+    log_.warn(
+        "users were added before all initial members had started, so etcd 3.4 may accept an empty "
+        "password for them: set each password again with `quoratectl user passwd`");
+  }
   cluster_version_ = request.ver();
   change_bucket(Bucket::cluster, "clusterVersion", cluster_version_);
   enter({version_key(cluster_version_)});

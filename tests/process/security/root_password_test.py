@@ -10,7 +10,7 @@ from support.cases.member_case import MemberCase, main
 from support.cluster import form, start_all
 from support.ctl import ctl_output, endpoints, run_ctl
 from support.encoding import b64
-from support.etcd import ETCD, needs_etcd
+from support.etcd import ETCD, etcd_version, needs_etcd
 from support.waiting import Wrong, wait_for
 
 PASSWORD = "open sésame"
@@ -90,6 +90,19 @@ class RootPassword(MemberCase):
         for member in members:
             wait_for("the files have the user", lambda each=member: files_with(each, "early-user"))
             self.assertEqual(files_with(member, PASSWORD), [])
+
+    def test_a_late_etcd_that_ignores_hashes_gets_a_warning_whose_advice_works(self):
+        if etcd_version() != (3, 4):
+            self.skipTest("needs etcd 3.4")
+        a, b, late = form([*(self.member(name, self.flag()) for name in "ab"), self.member("c")])
+        start_all([a, b])
+        late.program = ETCD
+        late.spawn()
+        a.await_line("may accept an empty password")
+        ctl_output(endpoints(a), ROOT, "--dial-timeout=30s", "--command-timeout=30s", "user",
+                   "passwd", "root", "--interactive=false", input="new\n")
+        wait_for("etcd has the password",
+                 lambda: self.run_ctl(late, "--user=root:new", "get", "k").returncode == 0)
 
     def test_requests_that_come_before_the_quorum_are_refused(self):
         a, b = form([self.member(name, self.flag()) for name in "ab"])

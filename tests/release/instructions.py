@@ -7,7 +7,7 @@ import struct
 import subprocess
 import tempfile
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from release.findings import Findings
@@ -76,8 +76,9 @@ def _count(program: str, directory: Path) -> dict[str, float]:
                               f"--callgrind-out-file={directory}/counts"))
         for number in range(KEYS):
             server.put(b"k/%d" % number, VALUE)
-        _send(server, LOADS["v2 set"], directory)
+        _send(server, replace(LOADS["v2 set"], count=50), directory)
         callgrind("instrumentation", "on")
+        _send(server, LOADS["read"], directory)  # meanwhile, the work of the start ends
         for number, (name, load) in enumerate(LOADS.items(), 1):
             callgrind("zero")
             _send(server, load, directory)

@@ -82,7 +82,8 @@ Outcome<> check_locked_command(const Command& command, const std::vector<std::st
     if (std::ranges::count(kRefused, flag) > 0) {
       return bad_args(flag + " follows the command. " + kAdvice);
     }
-    if (std::ranges::count(kAmbiguous, flag) > 0) {
+    const bool is_client = args[1].ends_with("etcdctl") || args[1].ends_with("quoratectl");
+    if (std::ranges::count(kAmbiguous, flag) > 0 || (is_client && flag == "--endpoints")) {
       err << "Warning: the command does not get " << flag << ". " << kAdvice << ".\n";
     }
   }

@@ -109,16 +109,22 @@ Outcome<FileFormat> choose_file_format(const std::string& path, std::optional<Fo
     return endings.find(' ' + ending + ' ') != std::string_view::npos;
   };
   const bool is_foreign =
-      has_ending(" csv envrc hcl ini plist sh sql tf tfvars toml tsv xls xlsx xml ");
-  const auto by_ending = find_format(ending);
+      has_ending(" csv envrc hcl ini js plist py sh sql tf tfvars toml ts tsv xls xlsx xml ");
+  const bool is_env_stage = has_ending(" development local production staging test ");
+  const auto by_ending = is_env_stage ? format_from_name(path) : find_format(ending);
   // A name such as etcd.env.bak only suggests settings, so an earlier export keeps its format.
   const auto by_name = is_foreign || old == records ? by_ending : format_from_name(path);
   const Format format = by_flag.value_or(by_name.value_or(Format::ndjson));
-  if (is_settings(format)) return FileFormat{format, !by_flag && !by_ending && old == none};
-  if (old == other || (old == text && (is_foreign || has_ending(" cfg cnf conf ")))) {
-    if (by_flag && by_flag != by_ending) {
-      return FileFormat{format, false, path + " had another format, and now holds records"};
-    }
+  const FileFormat converts{format, false,
+                            path + " had another format, and now holds " +
+                                (is_settings(format) ? "settings" : "records")};
+  if (is_settings(format)) {
+    if (old == other && by_ending != format) return converts;
+    return FileFormat{format, !by_flag && !by_ending && old == none};
+  }
+  if (old == settings || old == other ||
+      (old == text && (is_foreign || has_ending(" cfg cnf conf ")))) {
+    if (by_flag && by_flag != by_ending) return converts;
     if (by_ending) {
       return bad_args(
           "export would write a list of records, but " + path +
@@ -128,6 +134,7 @@ Outcome<FileFormat> choose_file_format(const std::string& path, std::optional<Fo
                     " seems to have another format. Give --format, or a name that ends with "
                     ".ndjson, .json, .yaml, .properties or .env");
   }
+  if (old == text) return converts;
   const bool misleads = is_foreign ? old == none : by_name != format_from_name(path);
   if (by_flag || !misleads) return FileFormat{format};
   return FileFormat{format, false,

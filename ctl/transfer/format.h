@@ -39,7 +39,8 @@ struct OldFile {
     none,
     records,  // an earlier export
     text,     // without a known structure
-    other,    // settings, or other data of another program
+    settings,
+    other,  // another program's JSON, YAML or binary data
   };
   Content content = Content::none;
   Encoding encoding = Encoding::utf8;

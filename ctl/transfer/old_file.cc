@@ -76,7 +76,7 @@ OldFile inspect_old_file(const std::string& path) {
   TextSource source{*file, [](std::size_t) { return Result<bool>{false}; }};
   constexpr std::size_t kInspectedBytes = std::size_t{64} << 10;
   const std::string start{source.peek(kInspectedBytes)};
-  OldFile old{Content::other, encoding_of_file(path),
+  OldFile old{Content::settings, encoding_of_file(path),
               ('\n' + start).find("\nexport ") != std::string::npos};
   if (begins_with_settings(start)) return old;
   FirstObject first;

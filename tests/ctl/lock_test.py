@@ -301,6 +301,8 @@ class Locks(LockCase):
         self.start()
         self.assertEqual(self.ctl("lock", "L", "echo", "a", "--hex", LONG, *self.at), "a\n")
         self.assertRegex(self.stderr, "^Warning: the command does not get --hex.*\n$")
+        self.ctl("lock", "L", "./etcdctl", "del", "a", LONG, *self.at, status=1)
+        self.assertIn("does not get --endpoints", self.stderr)
 
     def test_a_foreign_key_in_the_queue_is_named(self):
         self.start()

@@ -166,10 +166,14 @@ bool take_next_variable(std::string_view rest, SettingLines& lines) {
   return true;
 }
 
-// True if a shell would not take this text without quotes as it is.
-bool has_shell_syntax(std::string_view value) {
-  return value.find_first_of(" \t\\\"';&|<>()") != std::string_view::npos ||
-         value.starts_with('~') || value.find(":~") != std::string_view::npos;
+// True if a shell would not take this text without quotes as it is. Without `export`, values such
+// as My App or ?a=1&b=2 show that the file is for Compose, because no shell could use them.
+bool has_shell_syntax(std::string_view value, bool is_exported) {
+  const std::size_t blank = std::min(value.find_first_of(kSettingBlanks), value.size());
+  return value.find_first_of(is_exported ? " \t\\\"';&|<>()" : "\\\"';") !=
+             std::string_view::npos ||
+         begins_assignment(after_blanks(value.substr(blank))) || value.starts_with('~') ||
+         value.find(":~") != std::string_view::npos;
 }
 
 // `text` begins with the opening quote. The value may span lines.
@@ -231,7 +235,7 @@ Result<Entry> read_variable(const std::string& line, SettingLines& lines) {
   }
   rest = rest.substr(0, std::min(rest.find(" #"), rest.find("\t#")));
   rest = rest.substr(0, rest.find_last_not_of(kSettingBlanks) + 1);
-  entry.has_shell_syntax = is_for_shell && has_shell_syntax(rest);
+  entry.has_shell_syntax = is_for_shell && has_shell_syntax(rest, is_exported);
   entry.value = after_blanks(rest);
   if (entry.value.ends_with(" \\")) {
     return bad_line(lines.number(),

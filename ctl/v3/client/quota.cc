@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <thread>
+#include <unistd.h>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "common/fs/descriptor.h"
 #include "ctl/shell/text/text.h"
 #include "ctl/v3/client/error_text.h"
 #include "ctl/v3/client/http_get.h"
@@ -62,6 +64,16 @@ Result<QuotaUse> read_quota(Client& client, std::uint64_t bytes, std::chrono::na
                   gauge("etcd_server_quota_backend_bytes")};
 }
 
+// bbolt may fill only half of each page, so the estimate cannot tell whether the write fits etcd.
+void warn_if_etcd(Client& client, std::chrono::nanoseconds timeout) {
+  const auto page =
+      http_get(client.loop(), client.config(), connected_endpoint(client), "/metrics", timeout);
+  if (!page || page->find("quorate_version") != std::string::npos) return;
+  (void)write_all(
+      STDERR_FILENO,
+      "Warning: this may exceed etcd's quota, which would stop the puts of all clients.\n");
+}
+
 }  // namespace
 
 void Growth::add_put(std::uint64_t key_and_value_bytes) {
@@ -102,7 +114,10 @@ Status check_quota(Client& client, const Growth& growth, std::chrono::nanosecond
     use = read_quota(client, bytes, timeout);
   }
   if (!use) return use.error();
-  if (use->has_space_for(bytes)) return {};
+  if (use->has_space_for(bytes)) {
+    if (bytes >= kBulkBytes && !use->has_space_for(bytes * 5 / 2)) warn_if_etcd(client, timeout);
+    return {};
+  }
   return Error{Code::failed_precondition,
                fmt::format("this needs about {}, but the store already uses {} of its quota of {}. "
                            "Old values count until a compaction. Compact the history, write fewer "

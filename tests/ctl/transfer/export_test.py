@@ -204,6 +204,8 @@ class ExportTest(StoreCase):
         self.refused(128, "export", "s/", "values.yaml", "--format=yaml")
         self.assertIn(b"now holds records",
                       self.run_ctl("export", "s/", "config", "--format=yaml").stderr)
+        for words in ([self.write("hosts", "::1 localhost\n")], ["values.yaml", "--format=env"]):
+            self.assertIn(b"had another format", self.run_ctl("export", "s/", *words).stderr)
         for name in ("lines.jsonl", "list.json", "list.yaml"):
             for content in (TYPED[name], "[]\n", "\n"):
                 self.ctl("export", "s/", self.write(name, content))
@@ -216,6 +218,7 @@ class ExportTest(StoreCase):
             self.assertEqual([r["key"] for r in PARSERS["ndjson"](self.read(name))],
                              ["a", "db/host"])
             self.assertIn("2 unchanged", self.ctl("import", name))
+        self.refused(1, "export", "", ".env.production")
         self.refused(1, "export", "", self.write(".env.local", "A=1"))
         self.assertEqual(self.read(".env.local"), b"A=1")
 

@@ -263,7 +263,10 @@ class ImportTest(StoreCase):
 
         for line in ("export A=1 B=2", "export A= B='x y'\tC=\"1\n2\" D=4 # E=5", "A='1' B=2"):
             self.assertEqual(self.check_warnings(".env", line, in_shell(line)), [])
-        for value in ("1 B=2", "1;", "1; export B=2", "a\\ b", "a'b'", "~/x", "x?a&b", "pa$5"):
+        for value in ("My App", "x?a&b"):
+            self.assertEqual(self.check_warnings(".env", f"A={value}\nexport B={value}",
+                                                 {"A": value, "B": value}), ["2"])
+        for value in ("1 B=2", "1;", "1; export B=2", "a\\ b", "a'b'", "~/x", "pa$5"):
             self.assertNotEqual(in_shell("A=" + value), {"A": value})
             self.assertEqual(self.check_warnings(".env", "export Y=1 Z=2\nA=" + value,
                                                  {"A": value, "Y": "1", "Z": "2"}), ["2"])

@@ -285,7 +285,6 @@ class Http2Session final : public Session, public Http2Link {
   void reset_stalled();
   void look_soon();
   void watch_head();
-  void head_due();
 
   // ---- Output
 
@@ -580,13 +579,11 @@ void Http2Session::watch_head() {
   if (building_.stream() == 0 && !cutter_.is_gathering()) {
     head_deadline_.disarm();
   } else if (!head_deadline_.is_armed()) {
-    timers_.arm(head_deadline_, limits_.header_timeout, [this] { head_due(); });
+    timers_.arm(head_deadline_, limits_.header_timeout, [this] {
+      go_away(NGHTTP2_ENHANCE_YOUR_CALM, "header block not received in time");
+      output_waits();
+    });
   }
-}
-
-void Http2Session::head_due() {
-  go_away(NGHTTP2_ENHANCE_YOUR_CALM, "header block not received in time");
-  output_waits();
 }
 
 }  // namespace

@@ -123,9 +123,3 @@ bool check_bucket_input(std::string_view input) {
 }
 
 }  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t size);
-extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t size) {
-  quorate::fuzz::check_bucket_input({reinterpret_cast<const char*>(data), size});
-  return 0;
-}

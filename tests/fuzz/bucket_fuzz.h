@@ -2,7 +2,10 @@
 // error, and no error holds a secret.
 #pragma once
 
+#include <string>
 #include <string_view>
+
+#include "common/rng.h"
 
 namespace quorate::fuzz {
 
@@ -21,5 +24,8 @@ inline constexpr std::string_view kFuzzedSecret = "never/in+a-log";
 
 // Aborts if a property does not hold. Returns true if the input was accepted. Opens no connection.
 bool check_bucket_input(std::string_view input);
+
+// An input without its first byte.
+std::string valid_input(BucketInput kind, Rng& rng);
 
 }  // namespace quorate::fuzz

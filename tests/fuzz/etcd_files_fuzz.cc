@@ -83,9 +83,3 @@ bool check_etcd_files(std::string_view input) {
 }
 
 }  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t size);
-extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t size) {
-  quorate::fuzz::check_etcd_files({reinterpret_cast<const char*>(data), size});
-  return 0;
-}

@@ -1,7 +1,10 @@
 // Reading etcd's WAL and .snap files must give a valid result or an error, whatever they hold.
 #pragma once
 
+#include <string>
 #include <string_view>
+
+#include "common/rng.h"
 
 namespace quorate::fuzz {
 
@@ -16,5 +19,8 @@ inline constexpr std::string_view kNextFile = "<next file>";
 
 // Aborts if a property does not hold. Returns true if the input was accepted.
 bool check_etcd_files(std::string_view input);
+
+// An input without its first byte.
+std::string valid_input(EtcdInput kind, Rng& rng);
 
 }  // namespace quorate::fuzz

@@ -1,19 +1,24 @@
-// libFuzzer's entry point. The first byte of an input says which target gets the rest.
+// All parsers of client data as one target. The first byte of an input says which gets the rest.
 #include <array>
-#include <cstddef>
 
 #include "common/ensure.h"
-#include "tests/fuzz/hostile_input.h"
+#include "common/parse_message.h"
 #include "tests/fuzz/message_fuzz.h"
 #include "tests/fuzz/server_fuzz.h"
+#include "tests/fuzz/targets.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t size);
-extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t size) {
-  using namespace quorate::fuzz;
-  static constexpr std::array<Feed, 6> kTargets{feed_frames,  feed_json,  feed_put,
-                                                feed_command, feed_http1, feed_http2};
-  if (size == 0) return 0;
-  const std::string_view bytes{reinterpret_cast<const char*>(data), size};
-  ENSURE(kTargets[data[0] % kTargets.size()](bytes.substr(1)));
-  return 0;
+namespace quorate::fuzz {
+
+Target hostile_target() {
+  print_no_parse_errors();
+  const auto check = [](std::string_view input) {
+    constexpr std::array kFeeds{feed_frames, feed_json,  feed_put,  feed_command,
+                                feed_http1,  feed_http2, feed_http1};
+    const auto feed = kFeeds[take_byte(input) % kFeeds.size()];
+    ENSURE(feed(input));
+  };
+  return {check, with_selectors({frame_corpus(), json_corpus(), put_corpus(), command_corpus(),
+                                 http1_corpus(), http2_corpus(), v2_corpus()})};
 }
+
+}  // namespace quorate::fuzz

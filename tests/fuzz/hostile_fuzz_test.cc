@@ -4,6 +4,7 @@
 #include "tests/fuzz/hostile_input.h"
 #include "tests/fuzz/message_fuzz.h"
 #include "tests/fuzz/server_fuzz.h"
+#include "tests/fuzz/targets.h"
 
 using namespace quorate::fuzz;
 
@@ -33,4 +34,8 @@ TEST_CASE("no request of v2 harms the member or leaks its resources") {
 
 TEST_CASE("no bytes on an HTTP/2 connection harm the member or leak its resources") {
   CHECK(survives("http2", http2_corpus(), feed_http2, 4'000));
+}
+
+TEST_CASE("the seeds pass the checks of the libFuzzer target") {
+  replay_seeds(hostile_target());
 }

@@ -58,7 +58,7 @@ void corrupt(std::string& bytes, const std::string& other, Rng& rng) {
   }
 }
 
-bool holds(const char* target, Feed feed, const std::string& input, const char* which,
+bool holds(const char* target, const Feed& feed, const std::string& input, const char* which,
            std::uint64_t number) {
   if (feed(input)) return true;
   std::fprintf(stderr, "%s: a property does not hold for %s input %llu, %zu bytes:\n", target,
@@ -78,7 +78,8 @@ std::string corrupted(const std::vector<std::string>& corpus, Rng& rng) {
   return bytes;
 }
 
-bool survives(const char* target, const std::vector<std::string>& corpus, Feed feed, int rounds) {
+bool survives(const char* target, const std::vector<std::string>& corpus, const Feed& feed,
+              int rounds) {
   print_no_parse_errors();  // protobuf would log each input that it refuses
   const std::uint64_t seed = first_seed();
   // A sanitized build is far slower.

@@ -1,6 +1,7 @@
 // Random corruption to good inputs, from one seed.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,11 +15,12 @@ namespace quorate::fuzz {
 std::string corrupted(const std::vector<std::string>& corpus, Rng& rng);
 
 // Returns false if the input breaks a property that must hold for any bytes.
-using Feed = bool (*)(std::string_view bytes);
+using Feed = std::function<bool(std::string_view bytes)>;
 
 // Feeds each corpus input unchanged, then `rounds` corrupt inputs. A failing input is written to
 // stderr in hex. QUORATE_SEED and QUORATE_FUZZ_ROUNDS override the seed and `rounds`; both are
 // printed, so that a run can be repeated.
-bool survives(const char* target, const std::vector<std::string>& corpus, Feed feed, int rounds);
+bool survives(const char* target, const std::vector<std::string>& corpus, const Feed& feed,
+              int rounds);
 
 }  // namespace quorate::fuzz

@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/fuzz/hostile_input.h"
+#include "tests/fuzz/targets.h"
 
 using namespace quorate::fuzz;
 
@@ -21,4 +22,8 @@ TEST_CASE("no response of another member breaks an invariant") {
 
 TEST_CASE("an uploaded image is adopted or refused") {
   CHECK(survives("peer snapshot", peer_snapshot_corpus(), feed_peer_snapshot, 100));
+}
+
+TEST_CASE("the seeds pass the checks of the libFuzzer target") {
+  replay_seeds(peer_target());
 }

@@ -149,10 +149,3 @@ void check_fuzz_input(std::string_view input) {
 }
 
 }  // namespace quorate::wal
-
-// libFuzzer's entry point, called by its main or by the test beside this file.
-extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t size);
-extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t size) {
-  quorate::wal::check_fuzz_input({reinterpret_cast<const char*>(data), size});
-  return 0;
-}

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "common/rng.h"
+
 namespace quorate::wal {
 
 // How the fuzzer's input becomes files: as raw bytes of segments 1, 2, ..., or as groups with valid
@@ -17,5 +19,9 @@ std::string fuzz_input(FuzzInput kind, const std::vector<std::string>& chunks);
 // Aborts if a property does not hold. A WAL that opens must open again with the same contents, can
 // be dumped, and keeps what is appended. A WAL that is refused cannot be dumped either.
 void check_fuzz_input(std::string_view input);
+
+// The chunks of a short random workload: its segments, or its groups of records.
+std::vector<std::string> real_files(Rng rng);
+std::vector<std::string> real_records(Rng rng);
 
 }  // namespace quorate::wal

@@ -1,51 +1,20 @@
 // The fuzzer's property over mutations of real logs, for everyday runs.
 #include "tests/fuzz/wal_fuzz.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <string>
 #include <vector>
 
 #include <doctest/doctest.h>
 
-#include "server/wal/format.h"
 #include "tests/common/test_seed.h"
-#include "tests/wal/encoded.h"
-#include "tests/wal/log_host.h"
-#include "tests/wal/workload.h"
+#include "tests/fuzz/targets.h"
 
 using namespace quorate;
 using namespace quorate::wal;
 
 namespace {
-
-// The segments of a log after a short random workload.
-std::vector<std::string> real_files(Rng rng) {
-  LogHost host{rng.next()};
-  auto wal = host.create();
-  Workload workload{rng.fork()};
-  while (host.segments().size() < 3) {
-    auto step = workload.next();
-    if (step.batch) host.append(*wal, std::move(*step.batch));
-  }
-  std::vector<std::string> files;
-  for (const auto& [name, bytes] : host.image()) {
-    if (name.ends_with(".wal")) files.push_back(bytes);
-  }
-  return files;
-}
-
-std::vector<std::string> real_records(Rng rng) {
-  Workload workload{rng};
-  std::vector<std::string> chunks;
-  while (chunks.size() < 5) {
-    const auto step = workload.next();
-    if (!step.batch) continue;
-    Text text;
-    encode(*step.batch, text);
-    chunks.push_back(text.text);
-  }
-  return chunks;
-}
 
 void mutate(std::string& bytes, Rng& rng) {
   if (bytes.empty()) return;
@@ -92,4 +61,8 @@ TEST_CASE("corrupt files of the log are read or refused, and never crash the rea
     for (std::uint64_t m = 0; m < mutations; ++m) mutate(chunks[rng.below(chunks.size())], rng);
     check_fuzz_input(fuzz_input(kind, chunks));
   }
+}
+
+TEST_CASE("the seeds pass the checks of the libFuzzer target") {
+  replay_seeds(fuzz::wal_target());
 }

@@ -44,6 +44,7 @@ NOT_RUN = {
     "scripts/bench": "takes minutes, and its figures differ",
     "scripts/release-check": "builds the last release, and takes minutes",
     "scripts/soak": "takes minutes; the test soak runs the same program",
+    "scripts/fuzz": "takes hours; the tests *_fuzz replay its seeds",
     "scripts/package": "builds the optimised programs",
     "build/release/tests/": "many seeds and rounds take hours; scripts/test runs each with a few",
 }

@@ -1,0 +1,58 @@
+// Replays the seeds of the targets in this folder, random changes of them, and the findings.
+#include <doctest/doctest.h>
+
+#include "tests/fuzz/hostile_input.h"
+#include "tests/fuzz/targets.h"
+
+namespace quorate::fuzz {
+namespace {
+
+using namespace std::string_view_literals;
+
+bool passes(const char* name, const Target& target, int rounds) {
+  const auto feed = [&](std::string_view input) {
+    target.check(input);
+    return true;
+  };
+  return !target.seeds.empty() && survives(name, target.seeds, feed, rounds);
+}
+
+}  // namespace
+
+TEST_CASE("a configuration file is applied, or refused with a reason") {
+  CHECK(passes("config", config_target(), 300));
+}
+
+TEST_CASE("an imported key survives an export") {
+  CHECK(passes("import", import_target(), 1000));
+}
+
+TEST_CASE("only a token with the server's signature names a user") {
+  CHECK(passes("jwt", jwt_target(), 1000));
+}
+
+TEST_CASE("our readers and writers agree with protobuf") {
+  CHECK(passes("protobuf", protobuf_target(), 3000));
+}
+
+TEST_CASE("a saved index is refused, or keeps its invariants") {
+  CHECK(passes("saved_index", saved_index_target(), 1000));
+}
+
+TEST_CASE("our reader of pages agrees with SQLite") {
+  CHECK(passes("sqlite_pages", sqlite_pages_target(), 200));
+}
+
+TEST_CASE("a time or duration survives printing and parsing") {
+  CHECK(passes("times", times_target(), 3000));
+}
+
+TEST_CASE("the input of txn is read or refused") {
+  CHECK(passes("txn", txn_target(), 500));
+}
+
+TEST_CASE("an accepted chain leads to a trusted certificate") {
+  CHECK(passes("x509", x509_target(), 100));
+}
+
+}  // namespace quorate::fuzz

@@ -129,14 +129,19 @@ class KeyIndex::Loader {
     changes_.clear();
     std::int64_t main = 0;
     std::int64_t row = 0;
+    bool is_deleted = false;
     for (std::int64_t i = 0; i < count && is_valid_; ++i) {
       main += number();
       const std::int64_t step = number();
       row += step / 2;
       expect(step >= 2 && std::max(main, row) <= kLoadedNumberMax);
+      const bool is_put = step % 2 == 0;
+      expect(is_put || !is_deleted);
+      is_deleted = !is_put;
       changes_.emplace_back(Revision{main}, RowNumber{row},
-                            step % 2 == 0 ? RowKind::put : RowKind::tombstone);
+                            is_put ? RowKind::put : RowKind::tombstone);
     }
+    expect(is_deleted || (generation.version > 0 && generation.create_revision <= Revision{main}));
     if (!is_valid_) return std::nullopt;
     state_.restored(Revision{main}, RowNumber{row});
     return Entry::with(History::make(state_.blocks, generation, changes_));

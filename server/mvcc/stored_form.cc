@@ -25,6 +25,14 @@ bool parse_key(std::string_view key, Row::Fields& fields) {
   return key.substr(kPutKeyBytes) == "t";
 }
 
+// etcd refuses a known field of another wire type.
+bool has_its_wire_type(const wire::Reader::Field& field) {
+  if (field.number == wire::KeyValue::kKey || field.number == wire::KeyValue::kValue) {
+    return field.type == wire::Type::bytes;
+  }
+  return field.number > wire::KeyValue::kLease || field.type == wire::Type::varint;
+}
+
 // True if the revisions and the version are valid for a put.
 bool is_valid(const Row::Fields& fields, std::int64_t mod_revision) {
   return mod_revision == fields.revision.main.value() && fields.version >= 1 &&
@@ -79,6 +87,7 @@ std::optional<StoredRow> parse_stored(std::string_view key, std::string_view val
   std::int64_t mod_revision = 0;
   wire::Reader reader{value};
   while (const auto field = reader.next()) {
+    if (!has_its_wire_type(*field)) return std::nullopt;
     const auto number = static_cast<std::int64_t>(field->value);
     switch (field->number) {
       case wire::KeyValue::kKey:

@@ -131,7 +131,8 @@ Status parse_meta(std::string_view bytes, raft::SnapshotMeta& out) {
 }
 
 Status parse_snapshot(std::string_view bytes, ParsedMessage& out) {
-  out.message->snapshot.emplace();
+  // Protobuf merges the occurrences of a field that holds a message.
+  if (!out.message->snapshot) out.message->snapshot.emplace();
   return read_fields(bytes, kSnapshotShape, [&](const wire::Reader::Field& field) -> Status {
     if (field.number == Snapshot::kMetadata) return parse_meta(field.bytes, *out.message->snapshot);
     out.document = field.bytes;

@@ -1,6 +1,7 @@
 // Replays the seeds of the targets in this folder, random changes of them, and the findings.
 #include <doctest/doctest.h>
 
+#include "server/mvcc/key_index.h"
 #include "tests/fuzz/hostile_input.h"
 #include "tests/fuzz/targets.h"
 
@@ -53,6 +54,26 @@ TEST_CASE("the input of txn is read or refused") {
 
 TEST_CASE("an accepted chain leads to a trusted certificate") {
   CHECK(passes("x509", x509_target(), 100));
+}
+
+// ---- Findings
+
+TEST_CASE("a saved index with an impossible history is refused") {
+  CHECK(mvcc::KeyIndex::load("\1\0\1k\1\1\1\1\2"sv).has_value());
+  for (const auto input : {"\1\0\1k\2\1\1\1\3\1\3"sv,  // deleted twice in a row
+                           "\1\0\1k\1\1\0\1\2"sv,      // version 0
+                           "\1\0\1k\1\2\1\1\2"sv}) {   // created after its last change
+    saved_index_target().check(input);
+    CHECK_FALSE(mvcc::KeyIndex::load(input).has_value());
+  }
+}
+
+TEST_CASE("a field of the wrong wire type does not empty a stored value") {
+  protobuf_target().check("\x0a\x01k\x10\x01\x18\x01\x20\x01\x2a\x01v\x28\x00"sv);
+}
+
+TEST_CASE("two snapshot fields of a Raft message are merged") {
+  protobuf_target().check("\x08\x07\x18\x02\x4a\x04\x12\x02\x10\x09\x4a\x00"sv);
 }
 
 }  // namespace quorate::fuzz

@@ -21,6 +21,8 @@ void check_saved_index(std::string_view input) {
   const std::string saved = saved_bytes(*index);
   ENSURE(saved_bytes(mvcc::KeyIndex::load(saved).value()) == saved);
 
+  // The server refuses an index with more rows than its backend has.
+  if (index->last_row() > RowNumber{std::int64_t{1} << 60}) return;
   const Revision last = index->last_revision();
   const auto state = index->put("key/1", last, RowNumber{index->last_row().value() + 1});
   const std::int64_t live = index->live_keys();

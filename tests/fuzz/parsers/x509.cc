@@ -16,6 +16,10 @@
 #include "tests/fuzz/targets.h"
 #include "tests/peers/command.h"
 
+// Null without LeakSanitizer.
+extern "C" [[gnu::weak]] void __lsan_disable();
+extern "C" [[gnu::weak]] void __lsan_enable();
+
 namespace quorate::fuzz {
 namespace {
 
@@ -30,6 +34,19 @@ tls::Chain take_chain(std::string_view& input) {
     input.remove_prefix(static_cast<std::size_t>(end - begin));
     chain.emplace_back(*x509);
   }
+}
+
+// OpenSSL 3.0 leaks the policy constraints of a certificate without valid policies, when it caches
+// them. This fills the cache first, so that LeakSanitizer still reports all other leaks.
+void cache_policies(const tls::Certificate& certificate) {
+  if (__lsan_disable == nullptr) return;
+  const tls::Chain path{certificate, certificate};  // OpenSSL skips the last one
+  X509_POLICY_TREE* tree = nullptr;
+  int is_explicit = 0;
+  __lsan_disable();
+  X509_policy_check(&tree, &is_explicit, tls::Stack{path}.get(), nullptr, 0);
+  __lsan_enable();
+  X509_policy_tree_free(tree);
 }
 
 tls::Verification checked_verification(const tls::Chain& chain, const tls::Purpose& purpose) {
@@ -55,6 +72,7 @@ void check_x509(std::string_view input) {
     (void)tls::uri_authority(input);
     return;
   }
+  std::ranges::for_each(chain, cache_policies);
   const auto verified = checked_verification(chain, {tls::Role::server, kSeedHost});
   if (revoked && !verified.rejection) (void)revoked->find_revoked(verified, tls::Role::client);
 

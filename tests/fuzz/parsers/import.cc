@@ -74,7 +74,7 @@ void check_import(std::string_view input) {
 
 Target import_target() {
   const std::vector<std::string> json_files{
-      R"([{"key":"a","value":"1","ttl":60}, /* remark */ {"key_base64":"/w==","value":"\n\u00e9"}])",
+      R"([{"key":"a","value":"1","ttl":60}, /* note */ {"key_base64":"/w==","value":"\n\u00e9"}])",
       R"({"header":{"revision":7},"kvs":[{"key":"YQ==","mod_revision":7,"value":"MQ=="}]})",
       R"([{"Key":"a","Flags":0,"Value":"MQ==","ModifyIndex":7}])",
       R"({"a":1e3,"db":{"hosts":["a",true,null]}})"};

@@ -2,6 +2,7 @@
 // a value, which must survive quoting.
 #include <array>
 #include <cstdio>
+#include <fstream>
 #include <sstream>
 
 #include "common/text/go_text.h"
@@ -18,7 +19,14 @@ void check_txn_file(const std::string& text, std::ostream& err) {
 
 void check_txn_line(const std::string& line, std::ostream& err) {
   if (ctl::v3::parse_compare(line)) err << ctl::v3::compare_warning(line);
-  if (ctl::v3::parse_operation(line, err)) err << ctl::v3::operation_warning(line);
+  // `del A B` warns and then waits for two seconds. This stream ends the call at the warning.
+  std::ofstream closed;
+  closed.exceptions(std::ios::badbit);
+  try {
+    if (ctl::v3::parse_operation(line, closed)) err << ctl::v3::operation_warning(line);
+  } catch (const std::ios::failure&) {
+    ENSURE(closed.bad());
+  }
 }
 
 void check_txn_value(const std::string& bytes, std::ostream& err) {

@@ -14,4 +14,6 @@ ACCEPTED: dict[tuple[str, str], str] = {
     ("tests", "ctl_lock Locks.test_terminate_passes_on_the_status_and_ends_leftovers"):
         "`lock` exited with 0 after it had killed background work",
     ("tests", "ctl_compare_concurrency"): "`lock` and `elect` name a foreign key on stderr",
+    ("tests", "ctl_browse_edit Secured.test_commands_work_for_a_user_with_one_prefix"):
+        "`ls` did not say on stderr that the user's roles hide keys",
 }

@@ -220,7 +220,9 @@ class Secured(EditorCase):
                       ["diff", "--from-revision", 2], ["undo", "--to-revision", 2, "app", "-y"]):
             self.assertIn("permission denied", self.refusal(*words))
         if self.options.server:
-            self.assertEqual(self.lines("ls"), ["app/", "mixed/"])
+            listed = self.run_ctl("ls")
+            self.assertEqual(listed.stdout.splitlines(), ["app/", "mixed/"])
+            self.assertIn("may not read all keys", listed.stderr)
         else:
             self.assertIn("Name a prefix", self.refusal("ls"))
 

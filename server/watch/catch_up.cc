@@ -236,7 +236,7 @@ void CatchUp::arrived(Scan& scan, Result<HistorySlice> read) {
   ENSURE(scan.is_reading);
   scan.is_reading = false;
   if (!read) {
-    context_.failure = read.error();
+    if (!scan.members.empty()) context_.failure = read.error();
     return;
   }
   ENSURE(read->end > scan.position);

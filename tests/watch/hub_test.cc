@@ -334,6 +334,25 @@ TEST_CASE("a history that cannot be read ends the streams with its error") {
   CHECK(desk.hub.stats().watchers == 0);
 }
 
+TEST_CASE("a failed read whose watchers have gone ends no other stream") {
+  Config config;
+  config.ring_bytes_max = 0;
+  Desk desk{config};
+  desk.apply_and_flush({put("a", "1")});
+  desk.store.failure = Error{Code::internal, "disk I/O error"};
+  desk.store.is_slow = true;
+  {
+    Client gone{desk};
+    gone.create({.key = "a", .start = Revision{2}});
+    desk.flush();
+  }
+  Client client{desk};
+  client.create({.key = "b"});
+  desk.store.respond_to_one();
+  desk.flush();
+  CHECK_FALSE(client.port.failure);
+}
+
 TEST_CASE("streams may go while the turn's frames are being sent") {
   Desk desk;
   Client first{desk};

@@ -197,7 +197,11 @@ TEST_CASE("a snapshot is of one moment, and the log of changes is free while a s
     for (int i = 0; i < 10; ++i) f.file.tick();  // a backend that is long idle skips most ticks
     return std::filesystem::file_size(dir.file("table.db-wal")) == 0;
   });
-  CHECK(files_in(dir) == files);  // the spooled file has no name
+  // The spooled file has no name. The vacuum's copy has one, until it replaces the backend.
+  f.wait_for([&] {
+    f.file.tick();
+    return files_in(dir) == files;
+  });
 
   all += f.read_all(*stream);
   save(dir.file("image"), all);

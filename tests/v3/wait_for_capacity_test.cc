@@ -11,8 +11,7 @@ TEST_CASE("a call whose write is applied times out, so that its client does not 
     net::TimerWheel timers;
     ResponseBudget budget{std::size_t{1} << 20, std::chrono::seconds{1}, timers};
     const test::RecordedCallPtr call{new test::RecordedCall{CallContext{}}};
-    const auto taken = budget.take(call->holder(), budget.awaited_bytes_max());
-    REQUIRE(taken.has_value());
+    const auto taken = budget.charge(budget.awaited_bytes_max());
     reserve_capacity(
         budget, call, budget.awaited_bytes_max(), [](ResponseBudget::Share) {}, effect);
     timers.advance(std::chrono::seconds{2} / net::TimerWheel::kTick);

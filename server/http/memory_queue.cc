@@ -108,8 +108,9 @@ void MemoryQueue::serve() {
   if (is_blocked_ || !waiting_.empty() || !passing_.empty()) serve_soon();
 }
 
-// The newest first, because the oldest are served in order. Each leaves as much free as it takes,
-// so shorter ones still fit. Nothing passes a response that takes several budgets by itself.
+// Small groups first, and the newest first, because the oldest are served in order. Each leaves as
+// much free as it takes, so much shorter ones still fit. Slightly shorter ones do not overtake it,
+// or a crowd would starve it. Nothing passes a response that takes several budgets by itself.
 // While memory is short, long ones get less, or the account would close what this has granted.
 void MemoryQueue::serve_passing(Order& order) {
   std::map<Group, std::size_t> groups;
@@ -121,16 +122,30 @@ void MemoryQueue::serve_passing(Order& order) {
   const std::size_t part = budget_ / net::kPassingGroups;
   const auto now = timers_.now();
   starved_time_ = {};
+  const auto group_of = [](const Place& place) {
+    return Group{place.holder_->is_authenticated(), place.holder_->start_time() / net::kMoment,
+                 std::bit_floor(place.bytes_), shape_of(*place.holder_)};
+  };
+  std::map<Group, std::size_t> sizes;
+  for (const Place* place : order) ++sizes[group_of(*place)];
+  const auto is_in_small_group = [&](const Place* place) {
+    return sizes[group_of(*place)] <= net::margin_of(order.size());
+  };
   std::ranges::reverse(order);
+  std::ranges::stable_partition(order, is_in_small_group);
+  std::size_t awaited = SIZE_MAX;  // the shortest request of a small group that does not fit yet
   grant(order, [&](const Place& place) {
     const std::size_t most = 2 * place.bytes_ <= part ? budget_ : spare;
     if (passing_bytes_ + 2 * place.bytes_ > most || held_bytes() > 3 * budget_) {
       const auto waited = now - std::max(place.since_, last_grant_);
       if (place.bytes_ <= part) starved_time_ = std::max(starved_time_, waited);
+      if (2 * place.bytes_ <= most && is_in_small_group(&place)) {
+        awaited = std::min(awaited, place.bytes_);
+      }
       return false;
     }
-    const Group group{place.holder_->is_authenticated(), place.holder_->start_time() / net::kMoment,
-                      std::bit_floor(place.bytes_), shape_of(*place.holder_)};
+    if (2 * place.bytes_ > awaited && !is_in_small_group(&place)) return false;
+    const Group group = group_of(place);
     if (groups[group] >= part) return false;
     groups[group] += place.bytes_;
     passing_[{place.holder_, group}] += place.bytes_;

@@ -235,6 +235,22 @@ TEST_CASE("a burst that arrives amid stalled uploads does not wait for each of t
   CHECK(burst.longest < 20s);
 }
 
+TEST_CASE("crowds of stalled uploads do not starve a somewhat larger one") {
+  World world{128};
+  for (const Time start : {0s, 2s, 4s, 6s}) {
+    world.add({.path = "/",
+               .bytes = 2 * kMB,
+               .connections = 40,
+               .start = start,
+               .pause_after = 17'000,
+               .pause = kForEver});
+  }
+  const Outcome& put = world.add({.path = "/", .bytes = 2'800'000, .rounds = 3, .start = 5s});
+  world.run();
+  CHECK(put.served == 3);
+  CHECK(put.longest < 20s);
+}
+
 TEST_CASE("near the memory limit, the holders pay for what no budget holds") {
   World world{128};
   const Outcome& flood = world.add({.path = "/watch", .bytes = kMB, .connections = 200});

@@ -1,5 +1,6 @@
 // Flow control for large writes. An upload gets credit only once its whole length is reserved, and
 // keeps that until its response. So partly received uploads cannot block each other.
+// An upload without a length reserves an estimate instead, and may outgrow it.
 //
 // A complete write waits while many others are being committed, or the proposer might refuse it.
 #pragma once

@@ -135,6 +135,7 @@ CatchUp::Scan* CatchUp::choose(const Watcher& watcher) {
 // Once a slice is being read, its key range is fixed, and a new member's range must lie within it.
 bool CatchUp::can_join(const Watcher& watcher, const Scan& scan) {
   if (watcher.cursor < scan.position) return false;
+  if (scan.is_from_history && scan.members.empty()) return false;  // may be at an unreadable row
   if (!scan.is_reading && !scan.has_slice) return true;
   const bool is_in_large = !scan.large.empty() && scan.large.front().is_begun();
   if (is_in_large && watcher.cursor <= scan.large.front().revision()) return false;

@@ -101,7 +101,8 @@ std::optional<Clock::Steady> Hub::next_deadline() const {
 
 bool Hub::flush() {
   thread_checker_.check();
-  bool has_more = context_->catch_up.run();
+  // A scan would repeat the failed read, and that error would end streams that open later.
+  bool has_more = context_->failure || context_->catch_up.run();
   if (context_->failure) {
     for (WatchStream& stream : context_->streams) stream.fail(*context_->failure);
     context_->failure.reset();

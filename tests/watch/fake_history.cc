@@ -87,6 +87,9 @@ void FakeHistory::fetch(std::vector<RowNumber> rows, Rows done) {
   for (const RowNumber number : rows) found.push_back(stored_.at(number));
   soon([this, found = std::move(found), done = std::move(done)]() mutable {
     if (failure) return done(*failure);
+    for (const mvcc::RowPtr& row : found) {
+      if (row->mod_revision() == unreadable) return done(Error{Code::data_loss, "corrupt row"});
+    }
     done(std::move(found));
   });
 }
@@ -95,6 +98,9 @@ void FakeHistory::read(HistoryQuery query, Slice done) {
   ++reads;
   soon([this, query = std::move(query), done = std::move(done)]() mutable {
     if (failure) return done(*failure);
+    if (query.from <= unreadable && unreadable <= query.to) {
+      return done(Error{Code::data_loss, "corrupt row"});
+    }
     done(slice(query));
   });
 }

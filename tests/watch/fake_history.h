@@ -43,6 +43,7 @@ class FakeHistory final : public History {
   // ---- How reads complete
   bool is_slow = false;          // reads wait for respond_to_one()
   std::optional<Error> failure;  // if set, reads fail with this error
+  Revision unreadable;           // reads of this revision's rows fail
   Term current_term{3};
   std::size_t reads = 0;
   std::size_t rows_fetched = 0;

@@ -353,6 +353,31 @@ TEST_CASE("a failed read whose watchers have gone ends no other stream") {
   CHECK_FALSE(client.port.failure);
 }
 
+TEST_CASE("a watch that starts after an unreadable row does not inherit its error") {
+  Config config;
+  config.ring_bytes_max = 0;
+  Desk desk{config};
+  for (const char* value : {"1", "2", "3"}) desk.apply_and_flush({put("a", value)});
+  desk.store.is_slow = true;
+  desk.store.unreadable = Revision{2};
+  Client failed{desk};
+  SUBCASE("reading the past") {
+    failed.create({.key = "a", .start = Revision{2}});
+  }
+  SUBCASE("reading a previous row") {
+    failed.create({.key = "a", .start = Revision{3}, .wants_previous = true});
+  }
+  for (desk.hub.flush(); !failed.port.failure; desk.hub.flush()) {
+    REQUIRE(desk.store.waiting() == 1);
+    desk.store.respond_to_one();
+  }
+  Client client{desk};
+  client.create({.key = "a", .start = Revision{4}});
+  for (desk.flush(); desk.store.waiting() > 0; desk.flush()) desk.store.respond_to_one();
+  CHECK_FALSE(client.port.failure);
+  CHECK(desk.hub.stats().events_sent == 1);
+}
+
 TEST_CASE("streams may go while the turn's frames are being sent") {
   Desk desk;
   Client first{desk};

@@ -80,6 +80,17 @@ warm_args = saves_compile_time ? ['-O1'] : []
 cold_args = saves_compile_time ? ['-Og'] : []
 # For test cases. The code under test stays optimised.
 test_args = ['-O0']
+# For the folders that scripts/test --coverage measures. The others come from the compiler cache.
+coverage_args = []
+coverage_sources = []
+if get_option('coverage')
+  # With -g1, g++ ignores the precompiled header, and so its optimisation settings.
+  coverage_args = [
+    '--coverage', '-Og', '-g1', '-fprofile-update=atomic', '-fprofile-exclude-files=^/usr/;pb.h$',
+  ]
+  coverage_sources = files('tests/support/coverage_dump.cc')
+  add_project_link_arguments('--coverage', language : 'cpp')
+endif
 
 # Includes are written from the top: "common/id.h", "server/raft/node.h".
 root_inc = include_directories('.')

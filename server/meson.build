@@ -62,6 +62,7 @@ quorate = executable(
   'wiring/tasks/root_setup.cc',
   'wiring/tasks/sampler.cc',
   'wiring/tasks/uploader.cc',
+  coverage_sources,
   include_directories : root_inc,
   cpp_args : warm_args,
   dependencies : [

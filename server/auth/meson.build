@@ -25,6 +25,7 @@ auth_lib = static_library(
   'tokens/simple_tokens.cc',
   'tokens/token_options.cc',
   include_directories : root_inc,
+  cpp_args : coverage_args,
   dependencies : [common_dep, crypt_lib, message_dep, message_json_dep, openssl_dep, proto_dep],
 )
 auth_dep = declare_dependency(

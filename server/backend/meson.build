@@ -7,7 +7,7 @@ mapped_lib = static_library(
   'mapped/residency.cc',
   'mapped/row_finder.cc',
   include_directories : root_inc,
-  cpp_args : hot_args + mapped_args,
+  cpp_args : hot_args + mapped_args + coverage_args,
   dependencies : [common_dep, mvcc_dep],
 )
 
@@ -65,7 +65,7 @@ backend_lib = static_library(
   'read/value_sizes.cc',
   link_with : mapped_lib,
   include_directories : root_inc,
-  cpp_args : mapped_args,
+  cpp_args : mapped_args + coverage_args,
   dependencies : [boltfile_dep, common_dep, v2store_dep, mvcc_dep, sqlite_dep],
 )
 backend_dep = declare_dependency(

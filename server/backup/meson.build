@@ -33,7 +33,7 @@ backup_lib = static_library(
   'snapshot_label.cc',
   'write_snapshot.cc',
   include_directories : root_inc,
-  cpp_args : warm_args,
+  cpp_args : warm_args + coverage_args,
   dependencies : [boltfile_dep, datadir_dep, backend_dep, pack_dep, s3_dep, wal_dep],
 )
 backup_dep = declare_dependency(

@@ -44,7 +44,7 @@ datadir_lib = static_library(
   'etcd/to_etcd.cc',
   'etcd/v2_replay.cc',
   include_directories : root_inc,
-  cpp_args : warm_args,
+  cpp_args : warm_args + coverage_args,
   dependencies : [boltfile_dep, membership_dep, proto_dep, replica_dep, backend_dep, wal_dep],
 )
 datadir_dep = declare_dependency(

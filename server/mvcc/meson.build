@@ -30,6 +30,7 @@ mvcc_lib = static_library(
   'txn/removal.cc',
   'txn/txn_run.cc',
   include_directories : root_inc,
+  cpp_args : coverage_args,
   dependencies : [common_dep],
 )
 mvcc_dep = declare_dependency(link_with : mvcc_lib, dependencies : [common_dep])

@@ -29,6 +29,7 @@ raft_lib = static_library(
   'shared_log.cc',
   'tracker.cc',
   include_directories : root_inc,
+  cpp_args : coverage_args,
   dependencies : [common_dep],
 )
 raft_dep = declare_dependency(link_with : raft_lib, dependencies : [common_dep])

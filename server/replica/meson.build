@@ -69,7 +69,7 @@ replica_lib = static_library(
   'apply/translate.cc',
   'apply/txn_ptr.cc',
   'read/watch_history.cc',
-  cpp_args : hot_args,
+  cpp_args : hot_args + coverage_args,
   include_directories : root_inc,
   dependencies : [
     common_dep, message_dep, proto_dep, raft_dep, mvcc_dep, v2store_dep, auth_dep, lease_dep,

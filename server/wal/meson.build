@@ -15,6 +15,7 @@ wal_lib = static_library(
   'wal.cc',
   'writer.cc',
   include_directories : root_inc,
+  cpp_args : coverage_args,
   dependencies : [common_dep],
 )
 wal_dep = declare_dependency(link_with : wal_lib, dependencies : [common_dep])
@@ -25,12 +26,14 @@ wal_dump_lib = static_library(
   'dump/dump_log.cc',
   'dump/entry_hint.cc',
   include_directories : root_inc,
+  cpp_args : coverage_args,
   dependencies : [proto_dep, wal_dep],
 )
 wal_dump_dep = declare_dependency(link_with : wal_dump_lib, dependencies : [proto_dep, wal_dep])
 wal_dump = executable(
   'quorate-wal-dump', 'dump/dump.cc',
   include_directories : root_inc,
+  cpp_args : coverage_args,
   dependencies : [wal_dump_dep],
   install : true,
 )

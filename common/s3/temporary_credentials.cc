@@ -13,7 +13,7 @@
 namespace quorate::s3 {
 namespace {
 
-constexpr Clock::Wall::duration kRenewalLead = std::chrono::minutes{5};
+constexpr Clock::Wall::duration kRenewalLead = std::chrono::minutes{5};  // leaves time for retries
 constexpr std::chrono::seconds kRenewalTimeout{2};
 constexpr std::chrono::seconds kRenewalPause{30};  // after a failure
 constexpr std::chrono::minutes kLifetimeUntold{15};

@@ -84,7 +84,7 @@ constexpr unsigned kTicksPerAttemptMax = 32;
 // The time in each second that may be spent on the check of the rows, until they have a sum.
 constexpr milliseconds kBusyHousekeeping{50};
 constexpr milliseconds kIdleHousekeeping{500};
-// The same once they have it.
+// The same once they have it: 1% of a CPU, since this check repeats while the member serves.
 constexpr milliseconds kRowCheckTime{10};
 constexpr std::chrono::hours kRowCheckPause{24};
 constexpr const char* kReplacedSum =

@@ -34,7 +34,8 @@ from scenario import Effort, Runner, Scenario
 from servers import Contender, Failure
 
 # These run only with --only.
-LONG_SECTIONS = (*detail.huge_store.SECTIONS, cost_rows.CADENCE_SECTION, defrag_rows.SECTION)
+LONG_SECTIONS = (*detail.huge_store.SECTIONS, cost_rows.CADENCE_SECTION, defrag_rows.SECTION,
+                 size_rows.LARGEST.section)
 EXAMPLES = """examples:
   scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 20 minutes
   scripts/bench --etcd /opt/etcd/etcd --sizes   up to a million keys: five minutes
@@ -132,7 +133,7 @@ def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
     wanted = []
     usual = (cluster_rows.SCENARIOS + overload_rows.SCENARIOS + server_rows.SCENARIOS
              + pod_rows.SCENARIOS + cost_rows.SCENARIOS + zone_rows.SCENARIOS + detail.SCENARIOS
-             + defrag_rows.SCENARIOS)
+             + defrag_rows.SCENARIOS + [size_rows.LARGEST])
     for scenario in size_rows.SCENARIOS if options.sizes else usual:
         if options.only:
             steps = [step for step in scenario.steps
@@ -149,8 +150,9 @@ def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
             steps = list(scenario.steps) if is_wanted and not is_long else []
         if steps and (has_v2 or not scenario.needs_v2):
             repetitions = min(2, scenario.repetitions) if options.quick else scenario.repetitions
-            wanted.append(dataclasses.replace(scenario, steps=steps,
-                                              repetitions=options.runs or repetitions))
+            wanted.append(dataclasses.replace(
+                scenario, steps=steps, repetitions=options.runs or repetitions,
+                is_compared=scenario.is_compared or bool(options.baseline)))
     if not wanted:
         sys.exit(f'no row that both servers can run has {" or ".join(options.only)} in its name: '
                  "docs/performance.md lists the rows")

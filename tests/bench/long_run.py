@@ -41,6 +41,7 @@ def parse_options() -> argparse.Namespace:
     add("--minutes", type=float, default=60, help="after the pods are created; default: 60")
     add("--gigabytes", type=float, default=5, help="of pods, without their history; default: 5")
     add("--rate", type=int, default=FIXED_RATE, help="pod updates a second; default: %(default)s")
+    add("--etcd", metavar="PATH", help="run this etcd instead, to see what the machine causes")
     for name in ("quorate", "quoratectl", "load"):
         add(f"--{name}", metavar="PATH", required=True, help="scripts/bench builds one")
     add("--dir", type=Path, required=True, help="for the data; scripts/bench gives build/bench")
@@ -286,8 +287,8 @@ def long_run(options: argparse.Namespace) -> Record:
     directory = options.dir.resolve()
     directory.mkdir(parents=True, exist_ok=True)
     check_space(options, directory)
-    contender = Contender("Quorate", "", options.quorate, options.quoratectl, options.quoratectl,
-                          has_v2=True)
+    name, server = ("etcd", options.etcd) if options.etcd else ("Quorate", options.quorate)
+    contender = Contender(name, "", server, options.quoratectl, options.quoratectl, has_v2=False)
     cluster = Cluster(contender, directory / f"data-{os.getpid()}", 3, has_tls=True)
     try:
         cluster.start()

@@ -118,7 +118,7 @@ class Scenario:
     has_tls: bool = False
     round_trip_ms: int = 0  # between the members
     is_published: bool = True
-    is_compared: bool = True  # false: only the second contender runs it
+    is_compared: bool = True  # false: etcd does not run it
 
 
 def shown(scenario: Scenario, sample: Sample) -> Sample:

@@ -2,13 +2,13 @@
 
 import contextlib
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 from kv_steps import LIST_KEYS, Store
 from results import Sample
 from scenario import Bench, Scenario, Step
 
-# With ten million keys, etcd needs most of 24 GB of memory. detail/huge_store.py has that size.
 SIZES = (100_000, 1_000_000)
 READS, LISTS = "reads, 300 clients", f"lists of {LIST_KEYS} keys, 6 clients"
 WARM_RUNS = 3
@@ -55,3 +55,5 @@ def scenario_of(keys: int) -> Scenario:
 
 
 SCENARIOS = [scenario_of(keys) for keys in SIZES]
+# Only on request, because etcd needs most of 24 GB of memory.
+LARGEST = replace(scenario_of(10_000_000), section="ten million")

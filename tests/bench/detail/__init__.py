@@ -37,7 +37,7 @@ SCENARIOS = [
     Scenario(huge_store.SECTION, 1, huge_store.rates(huge_store.SMALL_STORE, "small store"),
              huge_store.SMALL_STORE.fill, repetitions=1, is_published=False, is_compared=False),
     Scenario(huge_store.SECTION, 1, huge_store.STEPS, huge_store.STORE.fill, repetitions=1,
-             is_published=False, is_compared=False),
+             is_fresh=True, is_published=False, is_compared=False),
     Scenario("details", 1, [Step("audit log", audit.measure)], SMALL.fill, repetitions=1,
              is_published=False, is_compared=False),
     Scenario(huge_store.CLUSTER_SECTION, 3, [huge_store.MEMBER_START], repetitions=1,

@@ -99,6 +99,7 @@ class Container(Server):
             lines.append(["mount", "--mkdir", "--rbind", "-o", access, source, point])
         lines.append(["exec", shutil.which("chroot"), f"--userspec={self.image.user}", "--groups=",
                       str(self.root), "/usr/bin/env", "-i", f"--chdir={self.image.working_dir}",
+                      "GCOV_ERROR_FILE=/dev/null",  # a coverage build cannot write its counters
                       *self.image.variables, *self.service.variables, "/server",
                       *self.service.command])
         return unshare("--mount", "--net", script="\n".join(map(shlex.join, lines)))

@@ -10,6 +10,7 @@
 #include "server/datadir/open/data_dir.h"
 #include "server/mvcc/stored_form.h"
 #include "server/replica/apply/conf_state_json.h"
+#include "server/v2store/stored_node.h"
 #include "tests/datadir/sample_snapshot.h"
 
 using namespace quorate;
@@ -227,4 +228,22 @@ TEST_CASE("each member of a cluster gets a directory of its own") {
   CHECK(to_hex(data.identity.cluster) == "94b638bec7f75965");
   CHECK(data.raft.start_index == Index{3});
   CHECK(data.raft.conf.voters.size() == 3);
+}
+
+TEST_CASE("an import refuses a corrupt record or page in any bucket") {
+  for (const std::string& bucket :
+       {"lease"s, "meta"s, "authUsers"s, std::string{v2store::kBucket}}) {
+    CAPTURE(bucket);
+    ImportFixture f;
+    f.import.hash_check = HashCheck::off;
+    const std::string value(3000, '\xff');  // large enough for a page of its own
+    f.sample.buckets[bucket]["x"] = value;
+    std::string image = f.sample.image();
+    if (bucket == "lease" || bucket == v2store::kBucket) {
+      CHECK(f.error_of(image).starts_with("the snapshot is corrupt: "));
+    }
+    image.replace(image.find(value) / 4096 * 4096, 4096, 4096, '\0');
+    CHECK(f.error_of(image).starts_with("the snapshot is corrupt: "));
+    CHECK(f.files() == std::vector<std::string>{"snapshot.db"});
+  }
 }

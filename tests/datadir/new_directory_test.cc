@@ -100,3 +100,11 @@ TEST_CASE("a log in another place moves with its directory, at the next start at
   CHECK(open_data_dir(settings, loop, clock, Log{}).raft.applied == Index{1});
   CHECK_FALSE(fs::exists(part));
 }
+
+TEST_CASE("a new directory is refused where a server runs, or where its WAL would lie on top") {
+  const TempDir dir;
+  CHECK(refusal({dir.path(), dir.path()}).starts_with("the WAL needs a directory of its own"));
+  const Layout place{dir.path(), {}};
+  const auto lock = ExclusiveLock::take(place);
+  CHECK(refusal(place).ends_with("is in use by a running server: stop it first"));
+}

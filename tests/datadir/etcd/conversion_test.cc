@@ -7,10 +7,14 @@
 #include "common/byte_order.h"
 #include "common/fs/descriptor.h"
 #include "common/sys/event_loop.h"
+#include "server/datadir/etcd/export_member.h"
+#include "server/datadir/etcd/switch_over.h"
+#include "server/datadir/etcd/take_over.h"
 #include "server/datadir/etcd/to_etcd.h"
 #include "server/replica/apply/conf_state_json.h"
 #include "tests/datadir/etcd/crafted_log.h"
 #include "tests/datadir/etcd/real_files.h"
+#include "tests/datadir/file_changes.h"
 #include "tests/datadir/sample_snapshot.h"
 
 using namespace quorate;
@@ -40,6 +44,14 @@ struct CraftedMember {
                encode_snap_file({meta, kCraftedDocument}));
     log.snapshot(index, term);
   }
+  // Afterwards the WAL cannot stand in for the .snap file.
+  void purge_log() {
+    log = {};
+    log.snapshot(3, 1);
+    log.entries(4, 5, 1);
+    log.hard_state(1, 0, 3);
+  }
+
   void set_applied(std::uint64_t index, std::uint64_t term) {
     append_big_endian(index, database.buckets["meta"]["consistent_index"] = {});
     append_big_endian(term, database.buckets["meta"]["term"] = {});
@@ -75,9 +87,23 @@ struct CraftedMember {
     CHECK_THROWS_WITH((void)opened(place, loop), doctest::Contains{words});
     CHECK(files_in(place.member) == before);
   }
+  Status roll_back() const {
+    const auto given = give_back(place, [](std::uint64_t, std::uint64_t) { return Status{}; });
+    return given ? Status{} : given.error();
+  }
+
+  void check_starts_with_all_data() {
+    const DataDir data = opened(place, loop);
+    std::size_t rows = 0;
+    data.backend->load_rows([&](const mvcc::Row&) { ++rows; });
+    CHECK(rows == database.rows.size());
+    CHECK(data.raft.hard_state == raft::HardState{Term{1}, {}, Index{3}});
+    CHECK(data.raft.entries.size() == 2);
+  }
+
   doctest::String refusal_of_rollback() {
     (void)take_over();
-    const auto given = give_back(place, [](std::uint64_t, std::uint64_t) { return Status{}; });
+    const auto given = roll_back();
     REQUIRE_FALSE(given.has_value());
     CHECK(opened(place, loop).identity.member == CraftedLog::kMember);
     return given.error().message.c_str();
@@ -115,7 +141,7 @@ TEST_CASE_FIXTURE(CraftedMember,
                                                           {Term{1}, Index{5}},
                                                           {Term{2}, Index{6}}});
     }
-    REQUIRE(give_back(place, [](std::uint64_t, std::uint64_t) { return Status{}; }).has_value());
+    REQUIRE(roll_back().has_value());
   }
 }
 
@@ -320,5 +346,163 @@ TEST_CASE_FIXTURE(CraftedMember, "a rollback refuses data that etcd would lose o
     be_version("3.6.0");
     add_v2_put(6, "/1/key");
     CHECK(refusal_of_rollback() == doctest::Contains{"etcd 3.6 cannot apply Raft log entry 6"});
+  }
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "a takeover names the corrupt part of etcd's files") {
+  constexpr std::uint64_t kHuge = std::uint64_t{1} << 63;
+  const fs::path snap_file = snap / snap_file_name(Index{3}, Term{1});
+  SUBCASE("the applied index") {
+    set_applied(kHuge, 1);
+    check_refused("its consistent_index is corrupt");
+  }
+  SUBCASE("the term") {
+    log.hard_state(kHuge, 0, 3);
+    check_refused("the record of a term and vote cannot be read");
+  }
+  SUBCASE("the term of a snapshot") {
+    log.snapshot(3, kHuge);
+    check_refused("the record of a snapshot cannot be read");
+  }
+  SUBCASE("a conf change, before and after it was applied") {
+    log.entry(6, 1, "\xff", raftpb::EntryConfChange);
+    check_refused("entry 6 cannot be applied: it is a conf change");
+    set_applied(6, 1);
+    check_refused("entry 6 cannot be applied: it is a conf change");
+  }
+  SUBCASE("the .snap file") {
+    purge_log();
+    const std::vector self{CraftedLog::kMember};
+    write_file(snap_file, encode_snap_file({{Index{2}, Term{1}, {self}}, kCraftedDocument}));
+    check_refused("does not match its name");
+    write_file(snap_file, encode_snap_file({{Index{3}, Term{1}, {self, self}}, kCraftedDocument}));
+    check_refused("its member list is invalid");
+  }
+  SUBCASE("the compacted revision") {
+    database.buckets["meta"]["finishedCompactRev"] = replica::encode_revision(Revision{INT64_MAX});
+    check_refused("its compacted revision is out of range");
+  }
+  SUBCASE("the members") {
+    be_version("3.7.0");
+    database.buckets["members"]["a1"] = "{";
+    check_refused("db cannot be used");
+    database.buckets["members"].clear();
+    check_refused("voter");
+  }
+  SUBCASE("a key") {
+    database.buckets["key"]["no revision"] = "x";
+    check_refused("db cannot be used");
+  }
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "a takeover names what keeps it from moving the files") {
+  SUBCASE("the directory of a proxy") {
+    fs::create_directory(place.root / "proxy");
+    check_refused("is left over from an etcd proxy");
+  }
+  SUBCASE("a file with the name of the switch file") {
+    write_file(place.root / "proxy", "notes 1\n");
+    check_refused("belongs to neither Quorate nor etcd");
+  }
+  SUBCASE("a switch file that cannot be examined") {
+    fs::create_symlink("proxy", place.root / "proxy");
+    check_refused("proxy: Too many levels of symbolic links");
+  }
+  SUBCASE("a link to the database's directory") {
+    fs::rename(snap, place.member / "elsewhere");
+    fs::create_symlink("elsewhere", snap);
+    check_refused("is a link or a mount point");
+  }
+  SUBCASE("a WAL at the top of the data directory") {
+    place.wal = place.root;
+    check_refused("the WAL needs a directory of its own");
+  }
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "a .snap file alone counts as etcd's data") {
+  CHECK_THROWS_WITH((void)opened(place, loop), doctest::Contains{"its WAL is missing"});
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "an export refuses what a takeover refuses") {
+  const auto error = [&]() -> doctest::String {
+    const auto go_on = [](auto...) { return Status{}; };
+    return export_member(place, dir.path(), go_on, go_on).error().message.c_str();
+  };
+  be_version("3.8.0");
+  write();
+  CHECK(error() == doctest::Contains{"it is from etcd version 3.8.0"});
+  write_file(place.backend, "");
+  CHECK(error() == doctest::Contains{"data of both etcd and Quorate"});
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "a rollback keeps unapplied entries if that etcd knows them") {
+  std::string auth_status;  // since etcd 3.5
+  wire::append_bytes(1013, "", auth_status);
+  SUBCASE("3.4") {
+    add_v2_put(6, "/0/version", "3.4.0");
+    set_applied(6, 1);
+    log.entry(7, 1, auth_status);
+    CHECK(refusal_of_rollback() == doctest::Contains{"etcd 3.4 cannot apply Raft log entry 7"});
+  }
+  SUBCASE("3.5") {
+    log.entry(6, 1, auth_status);
+    add_v2_put(7, "/1/large", std::string(1 << 20, 'x'));
+    add_change(8, raftpb::ConfChangeAddNode, 2);
+    const auto entries = take_over().raft.entries;
+    REQUIRE(entries.size() == 5);
+    REQUIRE(roll_back().has_value());
+    CHECK(opened(place, loop).raft.entries == entries);
+  }
+  SUBCASE("3.7") {
+    be_version("3.7.0");
+    add_v2_put(6, "/0/version", "3.7.0");
+    CHECK(refusal_of_rollback() == doctest::Contains{"etcd 3.7 cannot apply Raft log entry 6"});
+  }
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "a rollback sets aside what a failed start of etcd has left") {
+  (void)take_over();
+  fs::remove(snap);
+  fs::create_directory(snap);
+  write_file(place.etcd_backend, "");
+  REQUIRE(roll_back().has_value());
+  CHECK(fs::exists(place.member / "kept-etcd-2/snap/db"));
+  check_starts_with_all_data();
+}
+
+// These two end at the switch. switch_over_test.cc has the faults after it.
+TEST_CASE_FIXTURE(CraftedMember, "if a call fails, a takeover says why and loses nothing") {
+  purge_log();
+  write();
+  const RealMember before{{}, {}, files_in(snap), files_in(place.wal)};
+  for (quorate::testing::FaultSweep sweep; sweep.next();) {
+    const Status done = sweep.run([&] { return etcd::take_over(place, SystemClock{}, Log{}); });
+    if (sweep.call() == "fsync") CHECK_FALSE(done.has_value());
+    if (!done && !is_switching(place) && has_etcd_data(place)) {
+      REQUIRE(files_in(snap) == before.snap);
+      REQUIRE(files_in(place.wal) == before.log);
+      continue;
+    }
+    check_starts_with_all_data();
+    if (!done) {
+      CHECK(done.error().message.ends_with("run the same command again"));
+      break;
+    }
+    fs::remove_all(place.root);
+    before.copy_to(place);
+  }
+}
+
+TEST_CASE_FIXTURE(CraftedMember, "if a call fails, a rollback says why and loses nothing") {
+  (void)take_over();
+  for (quorate::testing::FaultSweep sweep; sweep.next();) {
+    const Status done = sweep.run([&] { return roll_back(); });
+    if (sweep.call() == "fsync") CHECK_FALSE(done.has_value());
+    if (!done && !is_switching(place) && !has_etcd_data(place)) continue;
+    check_starts_with_all_data();
+    if (!done) {
+      CHECK(done.error().message.ends_with("run the same command again"));
+      break;
+    }
   }
 }

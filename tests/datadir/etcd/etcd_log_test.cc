@@ -113,3 +113,24 @@ TEST_CASE("a power cut may keep the later sectors of the last write, but of no e
   log.entry(4, 1);
   CHECK(entries_in({with_hole()}) == doctest::Contains{"later writes follow"});
 }
+
+TEST_CASE("a WAL that changes between the two passes is refused") {
+  CraftedLog first;
+  CraftedLog other;
+  first.entry(1, 1);
+  other.entry(2, 1);
+  std::string zeroed = CraftedLog{}.bytes();
+  zeroed.resize(first.bytes().size());
+  const auto go_on = [](const auto&) { return Status{}; };
+  const std::string path = "/" + log_file_name(0, Index{});
+  for (const std::string& later : {other.bytes(), zeroed, std::string{}}) {
+    sim::FakeDisk disk{Rng{1}};
+    REQUIRE(disk.make_dir("/wal").has_value());
+    disk.put("/wal" + path, first.bytes());
+    auto log = EtcdLog::read(disk, "/wal", go_on);
+    REQUIRE(log->start_after(log->snapshots().front()).has_value());
+    disk.put("/wal" + path, later);
+    const Status read = log->read_entries(Index{}, Index{1}, go_on);
+    CHECK(read.error().message.ends_with("was changed while it was read"));
+  }
+}

@@ -167,6 +167,7 @@ Status NewDirectory::claim() {
   Descriptor directory = Descriptor::open(part_, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
   if (!directory.is_open()) return failed("cannot open directory", part_);
   if (::flock(directory.get(), LOCK_EX | LOCK_NB) != 0) {
+    if (errno != EWOULDBLOCK) return failed("cannot lock directory", part_);
     return Error{Code::failed_precondition,
                  "another process is creating " + whole_.string() + " from a snapshot"};
   }

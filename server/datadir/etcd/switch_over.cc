@@ -305,7 +305,9 @@ Result<std::vector<fs::path>> own_files(const Layout& place) {
     if (!items && items.error().code == Code::not_found) continue;
     if (!items) return items.error();
     for (const DirItem& item : *items) {
-      if (is_own(item.name)) found.push_back(dir / item.name);
+      // The caller's own DIR/LOCK shows up here if --wal-dir names the data directory.
+      const fs::path path = dir / item.name;
+      if (is_own(item.name) && !lies_in(path, place.lock)) found.push_back(path);
     }
   }
   return found;

@@ -1,6 +1,7 @@
 #include "server/backend/sqlite/bulk_file.h"
 
 #include <doctest/doctest.h>
+#include <sqlite3.h>
 
 #include "server/backend/sqlite/sqlite.h"
 #include "tests/common/temp_dir.h"
@@ -31,4 +32,15 @@ TEST_CASE("a commit to a bulk file fails if its last write does") {
   Database database{"table.db", file};
   database.execute("PRAGMA journal_mode = OFF");
   CHECK_THROWS_WITH(database.execute("CREATE TABLE t (n)"), "table.db: database or disk is full");
+}
+
+TEST_CASE("a bulk file reports a failed open or sync and reads nothing after a failed write") {
+  const TempDir dir;
+  CHECK_THROWS_WITH(BulkFile{dir.file("none/table.db")},
+                    doctest::Contains("table.db: no such file"));
+  CHECK(BulkFile{"/dev/null"}.sync() == SQLITE_IOERR_FSYNC);
+  BulkFile full{"/dev/full"};
+  std::string page(4096, 'x');
+  (void)full.write(0, page);
+  CHECK(full.read(0, page) == SQLITE_FULL);
 }

@@ -1,7 +1,11 @@
 // Defragmentation while writes to the backend go on.
+#include <cerrno>
+#include <fstream>
 #include <optional>
+#include <unistd.h>
 
 #include <doctest/doctest.h>
+#include <sqlite3.h>
 
 #include "common/sys/event_loop.h"
 #include "server/backend/backend.h"
@@ -51,6 +55,12 @@ struct DefragmentFixture {
       ++times;
     });
   }
+  Status await_defragment() {
+    std::optional<Status> result;
+    file.defragment([&](const Status& status) { result.emplace(status); });
+    wait_for([&] { return result.has_value(); });
+    return *result;
+  }
   [[nodiscard]] std::int64_t bytes_on_disk() const {
     return static_cast<std::int64_t>(std::filesystem::file_size(path));
   }
@@ -61,6 +71,33 @@ struct DefragmentFixture {
   std::uint64_t applied = 0;
   int times = 0;
   replica::BackendSize size;
+};
+
+// SQLite's writes to a write-ahead file fail with ENOSPC while the file `filler` exists.
+class FullWhileExists {
+ public:
+  explicit FullWhileExists(const std::string& filler) {
+    filler_ = filler;
+    set_up_sqlite();
+    files_ = sqlite3_vfs_find(nullptr);
+    original_ = files_->xGetSystemCall(files_, "pwrite64");
+    files_->xSetSystemCall(files_, "pwrite64", reinterpret_cast<sqlite3_syscall_ptr>(write));
+  }
+  ~FullWhileExists() { files_->xSetSystemCall(files_, "pwrite64", original_); }
+
+ private:
+  static ssize_t write(int file, const void* bytes, std::size_t size, off64_t offset) {
+    const std::string name = std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(file));
+    if (!name.ends_with("-wal") || !std::filesystem::exists(filler_)) {
+      return ::pwrite64(file, bytes, size, offset);
+    }
+    errno = ENOSPC;
+    return -1;
+  }
+
+  static inline std::string filler_;  // SQLite calls a plain function
+  sqlite3_vfs* files_;
+  sqlite3_syscall_ptr original_;
 };
 
 }  // namespace
@@ -143,4 +180,45 @@ TEST_CASE("closing during a defragmentation loses nothing") {
   BackendWriter writer{options_for(dir.file("table.db"))};
   (void)writer.load();
   CHECK(all_rows(writer).size() == 20);
+}
+
+TEST_CASE("a defragmentation on a full disk frees the reserve or asks for space") {
+  for (const std::string filler : {"reserve", "other"}) {
+    CAPTURE(filler);
+    const TempDir dir;
+    const FullWhileExists full{dir.file(filler)};
+    DefragmentFixture f{dir};
+    f.put(1, 500);
+    f.drop(1, 100);
+    std::ofstream{dir.file(filler)} << "x";
+    if (filler == "other") {
+      CHECK(f.await_defragment().error().code == Code::resource_exhausted);
+      std::filesystem::remove(dir.file(filler));
+    }
+    CHECK(f.await_defragment().has_value());
+    Database database{f.path, Database::Access::read};
+    CHECK(database.number("PRAGMA freelist_count") == 0);
+    CHECK(database.number("SELECT count(*) FROM revisions") == 400);
+  }
+}
+
+TEST_CASE("corruption that a defragmentation finds is reported for a verification") {
+  const TempDir dir;
+  std::optional<Corruption> found;
+  DefragmentFixture f{dir};
+  f.file.on_corruption([&](const Corruption& corruption) { found = corruption; });
+  f.put(1, 22'000);
+  Database{f.path, Database::Access::write}.execute("DELETE FROM revisions WHERE row = 21995");
+  f.drop(1, 21'990);
+  CHECK(f.await_defragment().error().code == Code::data_loss);
+  f.wait_for([&] { return found.has_value(); });
+  CHECK_FALSE(found->stops_writes);
+}
+
+TEST_CASE("too many callers of a defragmentation are refused and the others are served") {
+  const TempDir dir;
+  DefragmentFixture f{dir};
+  for (int n = 0; n < 1024; ++n) f.defragment();
+  CHECK(f.await_defragment().error().message == "etcdserver: too many requests");
+  f.wait_for([&] { return f.times == 1024; });
 }

@@ -326,3 +326,12 @@ TEST_CASE_FIXTURE(FilledBackend, "an I/O error is not corruption") {
     CHECK(FailingReads::left() == 0);
   }
 }
+
+TEST_CASE("a read error in SQLite's integrity check does not count as corruption") {
+  const FilledBackend filled;
+  Database database{filled.path, Database::Access::read};
+  const Transaction moment{database};
+  REQUIRE(database.number("SELECT count(*) FROM revisions") == 9);
+  const FailingReads failing{3};
+  CHECK_THROWS_WITH(verify_structure(database), doctest::Contains("disk I/O error"));
+}

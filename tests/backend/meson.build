@@ -1,5 +1,6 @@
 backend_test = executable(
   'backend_test',
+  'backend_file_test.cc',
   'bulk_file_test.cc',
   'crash_test.cc',
   'defragment_test.cc',

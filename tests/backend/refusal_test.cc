@@ -1,5 +1,6 @@
 // Foreign and corrupt files: the backend either refuses them with a message that names the file, or
 // reads them correctly.
+#include <algorithm>
 #include <fstream>
 #include <sstream>
 
@@ -7,7 +8,10 @@
 #include <sqlite3.h>
 
 #include "common/rng.h"
+#include "common/sys/event_loop.h"
+#include "server/backend/backend_copy.h"
 #include "server/backend/read/row_reader.h"
+#include "server/backend/verification.h"
 #include "tests/backend/sample_rows.h"
 #include "tests/common/temp_dir.h"
 #include "tests/common/test_seed.h"
@@ -169,4 +173,56 @@ TEST_CASE("reading a corrupt page gives an error that names the file") {
   RowReader reader{path};
   CHECK_THROWS_WITH_AS((void)reader.read({RowNumber{1}}), doctest::Contains(path.c_str()),
                        SqliteError);
+}
+
+TEST_CASE("a file that lost its checksum column or a part of its manifest is refused") {
+  const TempDir dir;
+  const std::string path = dir.file("table.db");
+  put_content(path, sound_file(dir));
+  run(path, "UPDATE meta SET value = '10 500 0 1' WHERE key = 'quorate_moment'");
+  CHECK(refusal_of(path).starts_with(path + " is corrupt: its manifest"));
+  run(path, "ALTER TABLE revisions DROP COLUMN checksum");
+  CHECK(refusal_of(path) == path + " is corrupt: its schema has changed");
+}
+
+TEST_CASE("a foreign row does not shift the numbers of new rows") {
+  const TempDir dir;
+  BackendWriter writer{options_for(dir.file("table.db"))};
+  write_rows(writer, 1, 1, 1);
+  writer.database().execute("INSERT INTO revisions VALUES (999, 9, 0, 'k', 'v', 9, 1, 0, 0, 0)");
+  CHECK_THROWS_WITH(write_rows(writer, 2, 100, 2), doctest::Contains("this server did not write"));
+  CHECK(writer.database().number("SELECT count(*) FROM revisions") == 2);
+}
+
+TEST_CASE("a scan and a copy refuse a page whose cells are out of order") {
+  const TempDir dir;
+  const std::string path = dir.file("table.db");
+  std::string bytes = sound_file(dir);
+  // A leaf has a header of 8 bytes, and then 2 for each cell (https://sqlite.org/fileformat2.html).
+  char* const cells = &bytes.at(bytes.rfind("key/250value") / 4096 * 4096 + 8);
+  std::swap_ranges(cells, cells + 2, cells + 2);
+  put_content(path, bytes);
+  const KeptFile file{path};
+  RowReader reader{path};
+  CHECK_THROWS_AS((void)reader.scan({RowNumber{}, RowNumber{500}, 500, 1 << 20}), SqliteError);
+  Database source{path, Database::Access::read};
+  BackendCopy copy{path, file};
+  CHECK_THROWS_WITH((void)copy.copy_slice(source), doctest::Contains("out of order"));
+}
+
+TEST_CASE("a verification that cannot open the file does not call it corrupt") {
+  const TempDir dir;
+  CHECK(verify_file(dir.file("none.db"), std::atomic{false}).outcome ==
+        Verification::Outcome::unknown);
+}
+
+TEST_CASE("an exception on either thread of a load reaches the caller") {
+  const TempDir dir;
+  const std::string path = dir.file("table.db");
+  put_content(path, sound_file(dir));
+  EventLoop loop;
+  Backend file{options_for(path), loop, Log{}};
+  CHECK_THROWS_AS(file.load_rows([](const mvcc::Row&) { throw std::bad_alloc{}; }), std::bad_alloc);
+  run(path, "INSERT INTO lease VALUES (x'01', x'01')");
+  CHECK_THROWS_WITH((void)file.load(), doctest::Contains("does not match the manifest"));
 }

@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "server/backend/read/value_sizes.h"
 #include "tests/backend/sample_rows.h"
 #include "tests/common/temp_dir.h"
 
@@ -61,4 +62,14 @@ TEST_CASE("a reader sees all commits from before each of its reads") {
     CHECK(read(reader, {number}) == std::vector<std::int64_t>{number});
     (void)writer.checkpoint();
   }
+}
+
+TEST_CASE("a missing row does not get the value size of the next one") {
+  const TempDir dir;
+  BackendWriter writer{options_for(dir.file("table.db"))};
+  write_rows(writer, 1, 5, 1);
+  const std::vector missing{RowNumber{3}};
+  writer.drop(missing);
+  const auto sizes = read_value_sizes(dir.file("table.db"), missing, std::atomic{false});
+  CHECK(sizes.error().message.ends_with("row 3 is missing from the backend"));
 }

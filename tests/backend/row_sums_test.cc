@@ -145,3 +145,22 @@ TEST_CASE("a change of any column fails the check, a read and a snapshot") {
     CHECK_THROWS_AS(send(), SqliteError);
   }
 }
+
+TEST_CASE("the sum stays right if an intact row has lost its checksum") {
+  SummedBackend summed;
+  for (int i = 0; i < 3; ++i) summed.put(10);
+  summed.writer->database().execute("UPDATE revisions SET checksum = NULL WHERE row = 2");
+  summed.drop(2, 3);
+  CHECK(summed.sum().value() == summed.expected(kAnyRevision));
+}
+
+TEST_CASE("an accepted backend has no sum until all rows have checksums") {
+  SummedBackend summed;
+  summed.put(10);
+  summed.edit(
+      "UPDATE revisions SET checksum = NULL;"
+      "UPDATE meta SET value = 'accept' WHERE key = 'quorate_moment'");
+  CHECK(summed.sum().error().code == Code::unimplemented);
+  summed.check_all();
+  CHECK(summed.sum().value() == summed.expected(kAnyRevision));
+}

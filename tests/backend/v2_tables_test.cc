@@ -2,7 +2,9 @@
 #include <doctest/doctest.h>
 
 #include "common/rng.h"
+#include "common/sys/event_loop.h"
 #include "server/backend/backend_writer.h"
+#include "server/backend/snapshot/snapshot_source.h"
 #include "server/v2store/document/document.h"
 #include "tests/backend/sample_rows.h"
 #include "tests/common/temp_dir.h"
@@ -132,4 +134,24 @@ TEST_CASE("the writer's running sizes of nodes and events equal a new count") {
   CHECK(counted.node_bytes > 1'000'000);
   CHECK(kept.node_bytes == counted.node_bytes);
   CHECK(kept.event_bytes == counted.event_bytes);
+}
+
+TEST_CASE("a v2 event with an unknown action is neither loaded nor sent to a peer") {
+  const TempDir dir;
+  Store v2_store;
+  REQUIRE(v2_store.apply({.key = "/1/x", .value = SharedBytes{"1"}}).has_value());
+  BackendWriter writer{options_for(dir.file("table.db"))};
+  write_changes(writer, v2_store, 1);
+  writer.database().execute("UPDATE v2_events SET action = 'sit'");
+  void_manifest(writer.database());
+  Store loaded;
+  CHECK(writer.load_v2_store(loaded).error().message == "v2: unknown action \"sit\"");
+
+  EventLoop loop;
+  std::optional<Status> begun;
+  SnapshotSource source{dir.file("table.db"), replica::SnapshotFormat::etcd, loop};
+  source.begin([&](const Status& status) { begun.emplace(status); });
+  REQUIRE(loop.run_until([&] { return begun.has_value(); },
+                         std::chrono::steady_clock::now() + std::chrono::seconds{60}));
+  CHECK(begun->error().message == "v2: unknown action \"sit\"");
 }

@@ -2,6 +2,7 @@
 
 #include "common/byte_order.h"
 #include "common/crc32c.h"
+#include "common/wire.h"
 #include "server/backup/archive_check.h"
 #include "server/backup/archive_reader.h"
 #include "server/backup/archive_writer.h"
@@ -207,6 +208,59 @@ TEST_CASE("a payload with any changed byte is parsed or refused") {
     }
   }
   CHECK(refused > 0);
+}
+
+TEST_CASE("an I/O error in an archive is reported and is not taken for its end or a gap") {
+  for (std::uint64_t nth = 1;; ++nth) {
+    CAPTURE(nth);
+    Archive a;
+    ArchiveCheck check;
+    REQUIRE(a.write(0, 10).has_value());
+    REQUIRE(check.run(a.disk, kArchive, Index{0}).has_value());
+    for (const std::uint64_t after : {10, 20}) REQUIRE(a.write(after, after + 10).has_value());
+    const auto use = [&]() -> Status {
+      const auto writer = ArchiveWriter::open(a.shared, kArchive);
+      if (!writer) return writer.error();
+      CHECK((*writer)->run().value().end == Index{30});
+      if (Status checked = check.run(a.disk, kArchive, Index{15}); !checked) return checked;
+      if (Status trimmed = trim_archive(a.disk, kArchive, Index{15}); !trimmed) return trimmed;
+      const auto segments = list_segments(a.disk, kArchive);
+      if (!segments) return segments.error();
+      const auto end = walk_archive(a.disk, *segments, {Index{15}, {}, {}},
+                                    [](auto&&...) -> Result<bool> { return true; });
+      if (!end) return end.error();
+      CHECK(end->reached.index == Index{30});
+      CHECK_FALSE(end->gap.has_value());
+      return {};
+    };
+    const std::uint64_t failing = a.disk.operations() + nth;
+    a.disk.fail_at(nth, sim::FakeDisk::Failing::once);
+    const Status used = use();
+    if (a.disk.operations() < failing) break;
+    CHECK(used.error().message.ends_with("Input/output error"));
+    CHECK(use().has_value());
+  }
+}
+
+TEST_CASE("zeros end a segment only if nothing follows them") {
+  Archive a;
+  REQUIRE(a.write(0, 1).has_value());
+  const std::string path = segment_path(kArchive, 1).string();
+  a.disk.put(path, a.disk.bytes(path) + std::string(100'000, '\0'));
+  CHECK(a.walk().reached.index == Index{1});
+  CHECK_FALSE(a.walk().gap.has_value());
+  a.disk.put(path, a.disk.bytes(path) + block_of(1, 2).bytes);
+  CHECK(a.walk().gap.has_value());
+}
+
+TEST_CASE("an archive cannot add a member to the restored cluster") {
+  std::string change;
+  std::string entry;
+  std::string payload;
+  wire::append_bytes(1, "members", change);
+  wire::append_bytes(4, change, entry);
+  wire::append_bytes(2, entry, payload);
+  CHECK(parse_entries(payload, [](const ArchivedEntry&) {}).error().code == Code::data_loss);
 }
 
 }  // namespace

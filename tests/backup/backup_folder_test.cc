@@ -164,5 +164,30 @@ TEST_CASE("a data directory continues a history whose file has no line for a sta
   }
 }
 
+TEST_CASE("a corrupt history file begins a new history but an unreadable one is an error") {
+  Starts s;
+  const Origin first = s.with_backups(1);
+  REQUIRE(s.b.add(10, day(0), Trigger::schedule, first).has_value());
+  for (const std::string& text : Names{"", first.history, "../x\n", first.history + "\nx y\n"}) {
+    CAPTURE(text);
+    std::ofstream{s.file} << text;
+    const std::string history = s.with_backups(10).history;
+    CHECK(is_history(history));
+    CHECK(history != first.history);
+  }
+  fs::remove(s.file);
+  fs::create_directory(s.file);
+  CHECK(open_history(s.next(10)).error().message.starts_with("reading " + s.file.string()));
+}
+
+TEST_CASE("the regular check notices that the newest snapshot was cut or deleted") {
+  SampleBackups b;
+  const SnapshotInfo newest = b.add(1, day(0)).value();
+  fs::resize_file(newest.path, newest.bytes - 1);
+  CHECK(b.folder.check_archive(newest).error().message.ends_with("was deleted or changed"));
+  fs::remove(newest.path);
+  CHECK(b.folder.check_archive(newest).error().message.ends_with("was deleted or changed"));
+}
+
 }  // namespace
 }  // namespace quorate::backup::testing

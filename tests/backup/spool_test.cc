@@ -7,6 +7,7 @@
 #include "server/backup/archive_reader.h"
 #include "tests/backend/sample_rows.h"
 #include "tests/common/temp_dir.h"
+#include "tests/datadir/file_changes.h"
 
 namespace quorate::backup {
 namespace {
@@ -76,6 +77,28 @@ TEST_CASE_FIXTURE(SampleSpool, "bytes behind the last synced block are not a los
   const TrimmedSpool spool = trim(30);
   CHECK(!spool.is_cut);
   CHECK(!spool.state.has_changes);
+}
+
+TEST_CASE_FIXTURE(SampleSpool, "changes behind a hole in the spool are not packed") {
+  remove(2);
+  CHECK(pack_changes(path, {.end = Index{10}, .clean = Index{10}}, {}).error().message ==
+        "the archive lacks Raft log entries 11 to 20");
+}
+
+TEST_CASE_FIXTURE(SampleSpool, "an unreadable spool does not pass for an empty one") {
+  std::filesystem::create_directory(path / "note");
+  CHECK_FALSE(open_spool(path, {}, "place").has_value());
+  CHECK_FALSE(forget_history_of_copy(path, {}, Forced::yes).has_value());
+  std::filesystem::create_symlink("nowhere", segment_path(path, 4));
+  CHECK_FALSE(pack_changes(path, {}, {}).has_value());
+  CHECK_FALSE(trim_spool(path, Index{30}, Index{30}, 1).has_value());
+  CHECK(std::filesystem::exists(segment_path(path, 1)));
+}
+
+TEST_CASE_FIXTURE(SampleSpool, "a full spool reports a segment that it cannot delete") {
+  quorate::testing::fail_change(1);
+  CHECK(trim_spool(path, {}, Index{30}, 1).error().message.starts_with("removing "));
+  CHECK(trim_spool(path, {}, Index{30}, 1).value().state.since == Index{10});
 }
 
 }  // namespace

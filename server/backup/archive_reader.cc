@@ -65,7 +65,9 @@ class SegmentReader {
     auto parsed = parse(**bytes);
     if (parsed) return std::optional{std::move(*parsed)};
     is_torn_ = has_read_empty_sector();
-    if (has_only_zeros_from(begin)) return std::optional<T>{};
+    const auto is_end = has_only_zeros_from(begin);
+    if (!is_end) return is_end.error();
+    if (*is_end) return std::optional<T>{};
     return parsed.error();
   }
 
@@ -81,11 +83,12 @@ class SegmentReader {
   }
 
   // After a power cut, a file may be longer than the data that reached the disk.
-  bool has_only_zeros_from(std::uint64_t offset) {
+  Result<bool> has_only_zeros_from(std::uint64_t offset) {
     constexpr std::uint64_t kChunkBytes = 64 << 10;
     for (offset_ = offset; offset_ < bytes_;) {
       const auto chunk = read(std::min(kChunkBytes, bytes_ - offset_));
-      if (!chunk || !*chunk || (*chunk)->find_first_not_of('\0') != std::string::npos) return false;
+      if (!chunk) return chunk.error();
+      if (!*chunk || (*chunk)->find_first_not_of('\0') != std::string::npos) return false;
     }
     return true;
   }

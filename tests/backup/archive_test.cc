@@ -218,6 +218,8 @@ TEST_CASE("an I/O error in an archive is reported and is not taken for its end o
     REQUIRE(a.write(0, 10).has_value());
     REQUIRE(check.run(a.disk, kArchive, Index{0}).has_value());
     for (const std::uint64_t after : {10, 20}) REQUIRE(a.write(after, after + 10).has_value());
+    const std::string last = segment_path(kArchive, 3).string();
+    a.disk.put(last, a.disk.bytes(last) + std::string(100, '\0'));  // as after a power cut
     const auto use = [&]() -> Status {
       const auto writer = ArchiveWriter::open(a.shared, kArchive);
       if (!writer) return writer.error();

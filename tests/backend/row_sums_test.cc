@@ -150,6 +150,7 @@ TEST_CASE("the sum stays right if an intact row has lost its checksum") {
   SummedBackend summed;
   for (int i = 0; i < 3; ++i) summed.put(10);
   summed.writer->database().execute("UPDATE revisions SET checksum = NULL WHERE row = 2");
+  CHECK(summed.sum(Revision{2}).value() == summed.expected(Revision{2}));
   summed.drop(2, 3);
   CHECK(summed.sum().value() == summed.expected(kAnyRevision));
 }

@@ -107,10 +107,10 @@ Result<std::uint32_t> RowSums::sum_up_to(Revision at) {
           "coalesce((SELECT value FROM meta WHERE key = 'finishedCompactRev'), x'')") != 0;
   if (is_compacting) return Error{Code::unavailable, "a compaction is in progress"};
   RowSum sum = committed_.all.value();
-  Statement newest{database_, "SELECT main, checksum FROM revisions ORDER BY row DESC"};
+  Statement newest{database_, "SELECT main, checksum, row FROM revisions ORDER BY row DESC"};
   for (std::size_t rows = 0; newest.step() && newest.column(0) > at.value(); ++rows) {
     if (rows == kLaterRowsMax) return Error{Code::unavailable, "the revision is too old"};
-    sum.subtract(newest.column(1));
+    sum.subtract(newest.is_null(1) ? compute_checksum(newest.column(2)) : newest.column(1));
   }
   return sum.value();
 }

@@ -47,6 +47,7 @@ bool copy_permissions(int from, int to) {
   std::array<char, 4096> acl{};
   const ssize_t bytes = ::fgetxattr(from, kAcl, acl.data(), acl.size());
   if (bytes > 0) return ::fsetxattr(to, kAcl, acl.data(), static_cast<std::size_t>(bytes), 0) == 0;
+  ::fremovexattr(to, kAcl);  // the new file may have inherited one from its directory
   return ::fchmod(to, status.st_mode & ACCESSPERMS) == 0;
 }
 

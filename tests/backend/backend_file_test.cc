@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <fstream>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -54,7 +55,12 @@ std::string acl_of(const std::string& path) {
 }  // namespace
 
 TEST_CASE_FIXTURE(SmallFile, "a copy keeps the file's ACL") {
-  if (!try_set_acl(file.path(), kAccessAcl)) return;
+  SUBCASE("it has one") {
+    if (!try_set_acl(file.path(), kAccessAcl)) return;
+  }
+  SUBCASE("only its directory has one") {
+    if (!try_set_acl(dir.path(), "system.posix_acl_default")) return;
+  }
   make_copy();
   CHECK(acl_of(copy.path()) == acl_of(file.path()));
 }
@@ -107,4 +113,14 @@ TEST_CASE("another descriptor of a file is found without leases too") {
   CHECK(file.other_descriptors() != KeptFile::Others::some);
   const Descriptor other = Descriptor::open(dir.file("fifo"), O_RDWR);
   CHECK(file.other_descriptors() == KeptFile::Others::some);
+
+  ::rlimit before{};
+  REQUIRE(::getrlimit(RLIMIT_NOFILE, &before) == 0);
+  for (const int spare : {0, 1}) {  // the search needs two descriptors
+    const ::rlimit low{static_cast<rlim_t>(other.get() + 1 + spare), before.rlim_max};
+    REQUIRE(::setrlimit(RLIMIT_NOFILE, &low) == 0);
+    const KeptFile::Others found = file.other_descriptors();
+    ::setrlimit(RLIMIT_NOFILE, &before);
+    CHECK(found == KeptFile::Others::unknown);
+  }
 }

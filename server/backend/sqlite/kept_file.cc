@@ -23,6 +23,11 @@ bool is_on_nfs(int descriptor) {
   return ::fstatfs(descriptor, &disk) == 0 && disk.f_type == NFS_SUPER_MAGIC;
 }
 
+// Entries of /proc vanish at any time, and some are not processes.
+bool may_hide_descriptor(const std::error_code& error) {
+  return error && error.value() != ENOENT && error.value() != ESRCH && error.value() != ENOTDIR;
+}
+
 // For a kernel without leases, such as gVisor's. Sees only this PID namespace (proc(5)).
 KeptFile::Others search_proc(int descriptor) {
   namespace fs = std::filesystem;
@@ -35,14 +40,14 @@ KeptFile::Others search_proc(int descriptor) {
   for (fs::directory_iterator process{"/proc", error}; process != end; process.increment(error)) {
     if (process->is_symlink(error)) continue;  // such as /proc/self
     fs::directory_iterator each{process->path() / "fd", error};
-    if (error == std::errc::permission_denied) is_certain = false;
+    if (may_hide_descriptor(error)) is_certain = false;
     for (; each != end; each.increment(error)) {
       if (each->path() == own) continue;
       if (fs::read_symlink(*each, error) == file) return KeptFile::Others::some;
-      if (error == std::errc::permission_denied) is_certain = false;
+      if (may_hide_descriptor(error)) is_certain = false;
     }
   }
-  return is_certain ? KeptFile::Others::none : KeptFile::Others::unknown;
+  return is_certain && !error ? KeptFile::Others::none : KeptFile::Others::unknown;
 }
 
 }  // namespace

@@ -345,3 +345,13 @@ TEST_CASE("a head that does not match the segments before it is refused") {
   bad.end.hard_state.commit = Index{1};
   CHECK(with(bad)->find("its header contradicts the previous segments") != std::string::npos);
 }
+
+TEST_CASE("a segment whose first group is intact but not a head is refused") {
+  GroupBuilder builder;
+  builder.begin({});
+  encode(state(1, 2, 0), builder);
+  builder.seal(1, 0);
+  LogHost host;
+  const Image files{{segment_name(1), std::string{builder.pages()}}};
+  CHECK(refusal(host, files).value_or("").ends_with("does not begin with a segment header"));
+}

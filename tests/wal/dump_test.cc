@@ -88,6 +88,16 @@ TEST_CASE("a corrupt log is shown up to the corruption, which comes last") {
                      "checksum is wrong\n"));
 }
 
+TEST_CASE("a directory without a WAL is named and stays empty") {
+  LogHost host;
+  host.load({});
+  CHECK(dumped(host) == "there is no WAL in /data/wal\n");
+  const auto opened = Wal::open(host.around(), host.options);
+  REQUIRE(opened.has_error());
+  CHECK(opened.error().code == Code::not_found);
+  CHECK(host.disk.list(kDir)->empty());
+}
+
 TEST_CASE("a hint names the request and its keys, never values or passwords") {
   etcdserverpb::InternalRaftRequest request;
   request.mutable_delete_range()->set_key(std::string{"a\"\n\0", 4});
@@ -110,6 +120,9 @@ TEST_CASE("a hint names the request and its keys, never values or passwords") {
   request.mutable_lease_grant()->set_id(0x7587);
   request.mutable_lease_grant()->set_ttl(60);
   CHECK(hint(request) == "lease_grant TTL=60 ID=7587");
+  request.Clear();
+  request.mutable_downgrade_info_set()->set_enabled(true);
+  CHECK(hint(request) == "downgrade_info_set enabled=true");
   request.Clear();
   CHECK(hint(request) == "nothing");
   request.mutable_header()->set_id(1);

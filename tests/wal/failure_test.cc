@@ -1,6 +1,9 @@
 // Every operation of the disk fails once, one after the other.
+#include <optional>
 #include <string>
 
+#include "server/wal/live_copy.h"
+#include "server/wal/new_log.h"
 #include "tests/wal/log_host.h"
 #include "tests/wal/workload.h"
 
@@ -52,6 +55,25 @@ struct Script {
     if (!difference.empty()) CHECK(asked.difference(contents) == "");
   }
 };
+
+// Runs `work` while its nth operation fails. Returns nothing if it has fewer operations.
+template <class Work>
+std::optional<Status> with_failure(FakeDisk& disk, std::uint64_t n, const Work& work) {
+  const auto before = disk.operations();
+  disk.fail_at(n, FakeDisk::Failing::once);
+  Status status = work();
+  disk.stop_failing();
+  if (!status) CHECK(status.error().message.ends_with("Input/output error"));
+  if (disk.operations() >= before + n) return status;
+  CHECK(status.has_value());
+  CHECK(n > 5);
+  return std::nullopt;
+}
+
+// Needs a second segment.
+raft::Persist large_batch(std::uint64_t index) {
+  return entries({entry(1, index, std::string(10'000, 'f'))});
+}
 
 }  // namespace
 
@@ -120,6 +142,72 @@ TEST_CASE("while opening any operation may fail, and the next start finds the sa
     if (!failed && n > 1) break;  // operation 1 only checks whether there is a log
     script.host.cut_power();
     CHECK(same_log(script.host.open().contents, expected));
+  }
+}
+
+TEST_CASE("a live copy reports any failed operation and leaves its source alone") {
+  LogHost host;
+  const auto wal = host.create();
+  host.append(*wal, large_batch(1));
+  const Image source = host.image();
+  for (std::uint64_t n = 1;; ++n) {
+    CAPTURE(n);
+    host.options.dir = "/data/copy-" + std::to_string(n);
+    const auto copied = with_failure(
+        host.disk, n, [&] { return copy_live_log(host.disk, kDir, host.options.dir); });
+    CHECK(host.image() == source);
+    if (!copied) break;
+    CHECK(copied->has_error());
+  }
+  REQUIRE(host.disk.sync_dir("/data").has_value());
+  host.cut_power();
+  CHECK(host.open().contents.entries == large_batch(1).entries);
+}
+
+TEST_CASE("a live copy fails if a segment shrinks after it was checked") {
+  LogHost host;
+  const auto wal = host.create();
+  host.append(*wal, entries({entry(1, 1)}));
+  const std::string path = kDir + "/" + segment_name(1);
+  int opens = 0;
+  host.disk.trace = [&](const std::string& line) {
+    if (line == "open " + path && ++opens == 2) host.disk.put(path, "short");
+  };
+  const Status copied = copy_live_log(host.disk, kDir, "/data/copy");
+  host.disk.trace = nullptr;
+  REQUIRE(copied.has_error());
+  CHECK(copied.error().code == Code::data_loss);
+}
+
+TEST_CASE("a new log is durable unless a failed operation is reported") {
+  for (std::uint64_t n = 1;; ++n) {
+    CAPTURE(n);
+    LogHost host;
+    const auto written = with_failure(host.disk, n, [&] {
+      return write_new_log(host.disk, host.clock, host.options, kIdentity, large_batch(1));
+    });
+    if (written && written->has_error()) continue;
+    REQUIRE(host.disk.sync_dir("/data").has_value());
+    host.cut_power();
+    CHECK(host.open().contents.entries == large_batch(1).entries);
+    if (!written) break;
+  }
+}
+
+TEST_CASE("a failed append to a closed log loses nothing and can be repeated") {
+  for (std::uint64_t n = 1;; ++n) {
+    CAPTURE(n);
+    LogHost host;
+    host.append(*host.create(), entries({entry(1, 1)}));
+    host.end_process();
+    const auto append = [&] {
+      return append_to_closed_log(host.disk, host.clock, host.options, large_batch(2));
+    };
+    const auto appended = with_failure(host.disk, n, append);
+    if (appended && appended->has_error()) REQUIRE(append().has_value());
+    host.cut_power();
+    CHECK(indexes(host.open().contents) == std::vector<std::uint64_t>{1, 2});
+    if (!appended) break;
   }
 }
 

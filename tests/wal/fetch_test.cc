@@ -87,3 +87,58 @@ TEST_CASE("a start neither reads nor keeps the kept segments") {
   CHECK(contents.ignored_files.empty());
   CHECK(log.kept_files() == 0);
 }
+
+TEST_CASE("a failed read ends the fetch but not the log") {
+  KeepingLog log;
+  log.write(1, 1, 12);
+  for (std::uint64_t n = 1;; ++n) {
+    CAPTURE(n);
+    std::string outcome;
+    const auto before = log.host.disk.operations();
+    log.host.disk.fail_at(n, sim::FakeDisk::Failing::once);
+    log.wal->fetch({MemberId{2}, Index{1}, Index{12}, Term{1}, 100'000}, [&](const auto& part) {
+      outcome = part ? std::to_string(part->size()) : part.error().message;
+    });
+    log.host.run();
+    log.host.disk.stop_failing();
+    if (log.host.disk.operations() < before + n) {
+      CHECK(outcome == "12");
+      CHECK(n > 4);
+      break;
+    }
+    CHECK(outcome.ends_with("Input/output error"));
+  }
+  log.write(1, 13, 13);
+  CHECK(log.has(1, 1, 13));
+}
+
+TEST_CASE("a fetch delivers no corrupt entry") {
+  KeepingLog log;
+  log.write(1, 1, 12);
+  const std::string path = kDir + "/" + segment_name(1);
+  std::string bytes = log.host.disk.bytes(path);
+  bytes.at(bytes.find("1/2xxx")) = '7';
+  log.host.disk.put(path, bytes);
+  CHECK(log.has(1, 1, 1));
+  CHECK_FALSE(log.has(1, 2, 3));
+}
+
+TEST_CASE("the next start removes the kept segments that a failed start has left") {
+  KeepingLog log;
+  log.write(1, 1, 12);
+  log.release(11, Index{0});
+  REQUIRE(log.kept_files() > 0);
+  log.wal.reset();
+  const Image files = log.host.image();
+  const Contents expected = log.host.reopen();
+  for (std::uint64_t n = 1;; ++n) {
+    CAPTURE(n);
+    log.host.load(files);
+    log.host.disk.fail_at(n, sim::FakeDisk::Failing::once);
+    const bool has_failed = Wal::open(log.host.around(), log.host.options).has_error();
+    log.host.disk.stop_failing();
+    if (has_failed) CHECK(same_log(log.host.reopen(), expected));
+    CHECK(log.kept_files() == 0);
+    if (!has_failed) break;
+  }
+}

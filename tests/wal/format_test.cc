@@ -91,6 +91,28 @@ TEST_CASE("hostile counts and lengths are refused before anything is reserved fo
                    std::string{"\1\0\0\0\0\0\0\0\0", 9}));
 }
 
+TEST_CASE("a head of a later format is told apart from a corrupt one") {
+  Text head;
+  encode(Head{}, head);
+  std::string later = head.text;
+  later.replace(later.find("log 1"), 5, "log 2");
+  CHECK(is_refused(later, Code::unimplemented));
+  std::string longer = head.text + '\0';
+  ++longer[1];  // the record's length
+  CHECK(is_refused(longer));
+}
+
+TEST_CASE("an index without a successor is refused") {
+  Head head;
+  head.end.last_index = Index{~std::uint64_t{0}};
+  Text text;
+  encode(head, text);
+  CHECK(is_refused(text.text));
+  raft::Persist batch;
+  batch.snapshot.emplace().index = head.end.last_index;
+  CHECK(is_refused(encoded(batch)));
+}
+
 TEST_CASE("a stamp comes back, and with any bit flipped it is unreadable") {
   for (const Stamp stamp : {Stamp{1, 0, true}, Stamp{1, 0, false},
                             Stamp{0xffffffff, 0x7fffff, true}, Stamp{42, 1000, false}}) {

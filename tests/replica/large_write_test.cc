@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/replica/hand_member.h"
+#include "tests/replica/three_members.h"
 
 using namespace quorate;
 using namespace quorate::replica;
@@ -180,4 +180,53 @@ TEST_CASE_FIXTURE(Crowded, "a sorted range delivers its rows over many turns") {
   CHECK(consumer.keys.size() == kKeys);
   CHECK(std::ranges::is_sorted(consumer.keys));  // all have one revision, and the sort is stable
   CHECK(consumer.end == "300");
+}
+
+TEST_CASE("a TTL lookup on a follower sees no part of a large write") {
+  HandMember::Options options = one_of_three();
+  options.config.slice_effort = 200;
+  HandMember member{options};
+  follow(member);
+  (void)member.grant_lease(7);
+  etcdserverpb::TxnRequest fill;
+  for (int i = 0; i < 50; ++i) {
+    auto* put = fill.add_success()->mutable_request_put();
+    put->set_key(std::to_string(i));
+    put->set_lease(7);
+  }
+  (void)member.txn(fill);
+  member.flush();
+  int keys = 0;
+  member.replica->leases().look_up(LeaseId{7}, [&](const Result<LeaseView>& lease) {
+    lease->visit_keys([&](std::string_view) { ++keys; });
+  });
+  const auto leader_responds = [&] {
+    std::exchange(member.peers.look_ups, {}).at(MemberId{2})(LeaseView{.remaining = 9});
+  };
+  member.tasks.later([&] {
+    while (!member.replica->store().is_writing()) member.tasks.run_one();
+    leader_responds();
+  });
+  send_entries(member, take_forwarded(member));
+  REQUIRE(keys == 0);
+  leader_responds();
+  CHECK(keys == 50);
+}
+
+TEST_CASE("an idle member frees all rows of a large write once the backend has them") {
+  HandMember::Options options = HandMember{}.options;
+  options.config.cache_bytes_max = 0;
+  HandMember member{options};
+  member.run();
+  etcdserverpb::TxnRequest fill;
+  for (int i = 0; i < 21'000; ++i)
+    fill.add_success()->mutable_request_put()->set_key(std::to_string(i));
+  (void)member.txn(fill);
+  member.run_without_backend();
+  member.replica->when_written([] {});
+  const mvcc::RowCache& cache = member.replica->store().cache();
+  while (member.backend.rows.empty()) member.backend.write_one();
+  REQUIRE(cache.bytes() > 0);  // too many for one turn
+  member.run_without_backend();
+  CHECK(cache.bytes() == 0);
 }

@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include "server/replica/apply/cluster_keys.h"
+#include "server/replica/propose/late_commands.h"
 #include "server/replica/propose/pin.h"
 #include "tests/replica/three_members.h"
 
@@ -333,4 +334,105 @@ TEST_CASE_FIXTURE(Forwarder, "a proposal for one attempt is not sent again to an
   CHECK(sent().empty());
   next_leader_commits();
   CHECK(sent().empty());
+}
+
+TEST_CASE("a leader with too much uncommitted data drops writes and takes a batch again later") {
+  HandMember::Options options = one_of_three();
+  options.config.raft.uncommitted_bytes_max = 4096;
+  HandMember member{options};
+  lead_and_respond(member);
+  const Term term = member.replica->node().term();
+  raft::Message large = pinned_put({term, 1, 1, 1});
+  large.entries[0].data = foreign_put(RequestId{1}, "k", std::string(4096, 'x'));
+  member.replica->receive(large);
+  member.replica->receive(pinned_put({term, 1, 2, 1}));
+  const auto own = member.put("own", "v");
+  member.run_without_backend();
+  CHECK(own->error() == "raft proposal dropped");
+  lead_and_respond(member);
+  CHECK(member.replica->store().revision() == Revision{2});
+  member.replica->receive(pinned_put({term, 1, 2, 1}));
+  lead_and_respond(member);
+  CHECK(member.read_all() == "k=v@3");
+}
+
+TEST_CASE("timed-out commands of an earlier term make space for new ones") {
+  const auto command = [](std::uint64_t id, std::size_t bytes) {
+    return decode_command(foreign_put(RequestId{id}, "k", std::string(bytes, 'v'))).value();
+  };
+  const Command kept = command(1, 1);
+  const Command next = command(2, 1);
+  Command large = command(3, std::size_t{1} << 20);
+  LateCommands late;
+  late.add(kept, Term{3});
+  for (std::uint64_t id = 3; id < 100; ++id) {
+    large.header.id = RequestId{id};
+    late.add(large, Term{2});
+  }
+  late.add(next, Term{3});
+  CHECK_FALSE(late.take(next.data).has_value());
+  late.settle(Term{3});
+  late.add(next, Term{3});
+  CHECK(late.take(next.data).has_value());
+  CHECK(late.take(kept.data).has_value());
+  CHECK_FALSE(late.take(large.data).has_value());
+}
+
+TEST_CASE_FIXTURE(Forwarder, "a member halts at a committed entry that it cannot decode") {
+  raft::Entry unknown{.data = SharedBytes{"\xff"}};
+  SUBCASE("a command") {}
+  SUBCASE("a conf change") {
+    unknown.type = raft::EntryType::conf_change;
+  }
+  const Index last_good = member.replica->applied().next();
+  commit(2, {{.data = foreign_put(RequestId{1}, "before", "v")},
+             unknown,
+             {.data = foreign_put(RequestId{2}, "after", "v")}});
+  CHECK(member.tasks.halted.starts_with("Raft log entry " +
+                                        std::to_string(last_good.next().value())));
+  CHECK(member.replica->state().batch().applied == last_good);
+  CHECK(member.read_all() == "before=v@2");
+}
+
+TEST_CASE_FIXTURE(Forwarder, "only a confirmed leader tells a TTL lookup that a lease is gone") {
+  std::string outcome;
+  const auto look_up = [&] {
+    member.replica->leases().look_up(LeaseId{7}, [&](const Result<LeaseView>& lease) {
+      outcome = lease ? std::to_string(lease->remaining.value_or(-1)) : lease.error().message;
+    });
+  };
+  SUBCASE("the leader does not respond") {
+    look_up();
+    wait(31);
+    CHECK(outcome == "etcdserver: request timed out");
+  }
+  SUBCASE("the leader is gone") {
+    member.restart();
+    look_up();
+    member.tick(31);
+    CHECK(outcome == "etcdserver: no leader");
+  }
+  SUBCASE("this member leads without a quorum") {
+    lead_and_respond(member);
+    look_up();
+    member.tick(31);
+    CHECK(outcome.starts_with("etcdserver: "));
+  }
+  SUBCASE("this member was deposed") {
+    lead_and_respond(member);
+    look_up();
+    raft::Message append = from_leader(MessageType::append, 2, 4);
+    append.commit = append.index = member.replica->applied();
+    append.log_term = Term{3};
+    append.entries.push_back({Term{4}, append.index.next()});
+    member.replica->receive(append);
+    member.run_without_backend();
+    raft::Message confirmed = from_leader(MessageType::read_index_response, 2, 4);
+    confirmed.entries = sent(MessageType::read_index).at(0).entries;
+    confirmed.index = member.replica->applied();
+    member.replica->receive(confirmed);
+    member.run_without_backend();
+    member.peers.look_ups.at(MemberId{2})(LeaseView{.remaining = 9});
+    CHECK(outcome == "9");
+  }
 }

@@ -333,3 +333,12 @@ TEST_CASE("a committed update is applied unchanged, as etcd applies it") {
   member.run();
   CHECK(member.replica->state().members().find(MemberId{3})->is_learner);
 }
+
+TEST_CASE("at most 100 membership changes wait") {
+  HandMember member;
+  member.run();
+  for (int i = 0; i < 100; ++i) REQUIRE(update(member, MemberId{1}, {"http://a:1"})->times == 0);
+  for (const auto kind : {membership::MemberKind::learner, membership::MemberKind::voter}) {
+    CHECK(add(member, "http://b:1", kind)->error == "etcdserver: too many requests");
+  }
+}

@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include "server/replica/base/entry_time.h"
+#include "server/replica/read/watch_history.h"
 #include "tests/replica/hand_member.h"
 #include "tests/replica/three_members.h"
 
@@ -345,6 +346,78 @@ TEST_CASE("stopping fails all waiting commands, and all later ones") {
   CHECK(late_read->error == "etcdserver: server stopped");
   member.log.sync_one();
   CHECK(under_way->times == 1);
+}
+
+TEST_CASE("a stopped member refuses each kind of request at once") {
+  HandMember member;
+  member.run();
+  Replica& server = *member.replica;
+  server.stop();
+  std::vector<std::string> errors;
+  const auto note = [&](const auto& result) {
+    errors.push_back(result ? "ok" : result.error().message);
+  };
+  server.leases().renew(LeaseId{7}, note);
+  server.leases().look_up(LeaseId{7}, note);
+  server.leader_transfer().move_to(MemberId{2}, note);
+  server.members().remove(MemberId{2}, note);
+  server.members().update(MemberId{2}, {}, note);
+  server.members().promote(MemberId{2}, note);
+  server.hash_kv(HashKind::etcd, {}, note);
+  server.set_cluster_version(
+      "3.5.0", [&](const Command& /*command*/, const Result<Applied>& result) { note(result); });
+  CHECK(errors == std::vector<std::string>(8, "etcdserver: server stopped"));
+}
+
+TEST_CASE("a write that cannot read its rows halts the member and is applied after a restart") {
+  HandMember member{small(0)};
+  (void)member.put("k", "old");
+  member.run();
+  const auto txn = member.txn(put_if_value("k", "old", "new"));
+  (void)member.put("later", "v");
+  member.run_without_backend();
+  REQUIRE(member.backend.reads.size() == 1);
+  member.backend.reads.front().done(Error{Code::unavailable, "disk I/O error"});
+  member.run_without_backend();
+  CHECK(member.tasks.halted.starts_with("the backend file cannot be read: disk I/O error"));
+  CHECK(txn->error() != "ok");
+  CHECK(member.replica->store().revision() == Revision{2});
+  member.restart();
+  member.run();
+  CHECK(member.read_all() == "k=new@3 later=v@4");
+}
+
+TEST_CASE("a watcher gets an error instead of a history with missing rows") {
+  const auto read_without = [](const std::vector<std::int64_t>& lost) {
+    HandMember member{small(0)};
+    for (const char* key : {"a", "b", "c"}) (void)member.put(key, "v");
+    member.run();
+    for (const std::int64_t row : lost) member.backend.rows.erase(RowNumber{row});
+    WatchHistory history{member.replica->reads().context(), [] { return Term{}; }};
+    std::string outcome;
+    history.read({Revision{2}, Revision{4}, "", std::nullopt, {10'000, 10'000}},
+                 [&](const Result<watch::HistorySlice>& slice) {
+                   outcome =
+                       slice ? std::to_string(slice->rows.size()) + " rows" : slice.error().message;
+                 });
+    member.run_without_backend();
+    return outcome;
+  };
+  CHECK(read_without({}) == "3 rows");
+  CHECK(read_without({1}).starts_with("the backend is corrupt: row 1 "));
+  CHECK(read_without({2}).starts_with("the backend is corrupt: row 2 "));
+  CHECK(read_without({3}).starts_with("the backend is corrupt: row 3 "));
+  CHECK(read_without({1, 2, 3}).starts_with("the backend is corrupt: row 3 "));
+}
+
+TEST_CASE("an event has no previous value that a compaction may be dropping") {
+  HandMember member;
+  for (const char* value : {"1", "2", "3"}) (void)member.put("k", value);
+  member.run();
+  WatchHistory history{member.replica->reads().context(), [] { return Term{}; }};
+  history.set_dropped(Revision{3});
+  CHECK_FALSE(history.previous("k", Revision{3}).has_value());
+  CHECK(history.previous("k", Revision{4}).value_or(RowNumber{}) == RowNumber{2});
 }
 
 TEST_CASE("stopping fails the commands that wait for rows from the file") {

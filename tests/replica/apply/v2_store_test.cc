@@ -4,7 +4,7 @@
 #include "server/replica/apply/cluster_keys.h"
 #include "server/replica/base/errors.h"
 #include "server/v2store/event_json.h"
-#include "tests/replica/hand_member.h"
+#include "tests/replica/three_members.h"
 
 using namespace quorate;
 using namespace quorate::replica;
@@ -78,6 +78,31 @@ TEST_CASE("a node with a TTL expires through a command in the log") {
   member.clock.advance(1s);
   member.run();
   CHECK(member.replica->applied() == applied);  // nothing expired, so nothing was proposed
+}
+
+TEST_CASE("no v2 expiry is proposed while a member may be an etcd without the v2 API") {
+  HandMember member{one_of_three()};
+  member.clock.advance(std::chrono::years{40});
+  lead_and_respond(member);
+  membership::Member etcd;
+  etcd.id = MemberId{2};
+  etcd.name = "etcd";
+  etcd.client_urls = {"http://etcd:2379"};
+  raft::Message started = from_leader(raft::MessageType::propose, 2, 0);
+  started.entries.push_back({.data = make_command(published_key(etcd)).data});
+  member.replica->receive(started);
+  const auto is_there_at = [&](std::string_view version) {
+    member.replica->set_cluster_version(version, [](const Command&, const Result<Applied>&) {});
+    lead_and_respond(member);
+    member.clock.advance(2s);
+    member.tick();
+    lead_and_respond(member);
+    return tree(member).find("/1/k") != nullptr;
+  };
+  member.replica->proposer().propose(set("/1/k", "x", member.clock.wall() + 1s),
+                                     [](const auto& /*result*/) {});
+  CHECK(is_there_at("3.6.0"));
+  CHECK_FALSE(is_there_at("3.5.0"));
 }
 
 TEST_CASE("every acknowledged write survives a crash, however far the file had got") {

@@ -18,18 +18,21 @@ struct Starting {
     member.run();
     member.options.config.checks_history_at_start = true;
     member.restart();
-    raft::Message heartbeat = from_leader(MessageType::heartbeat);
-    heartbeat.commit = member.replica->node().commit_index();
-    member.replica->receive(heartbeat);
-    member.run();
-    send_entries(member, take_forwarded(member));
-    position = member.replica->position();
+    publish();
     member.replica->hash_kv(HashKind::etcd, {},
                             [&](const Result<KvHash>& hash) { own = hash.value(); });
     member.run();
     REQUIRE_FALSE(member.is_ready);
   }
 
+  void publish() {
+    raft::Message heartbeat = from_leader(MessageType::heartbeat);
+    heartbeat.commit = member.replica->node().commit_index();
+    member.replica->receive(heartbeat);
+    member.run();
+    send_entries(member, take_forwarded(member));
+    position = member.replica->position();
+  }
   void responds(std::uint64_t voter, const Result<std::optional<Position>>& with) {
     member.peers.respond(voter, with);
     member.run();
@@ -50,6 +53,16 @@ struct Starting {
   HandMember member{one_of_three()};
   std::optional<Position> position;
   KvHash own;
+};
+
+class UnreadableBackend final : public BackendPort {
+  void write(BackendBatch /*batch*/, Callback<void(const BackendWritten&)> /*written*/) override {}
+  void drop(mvcc::RowSet /*rows*/, Callback<void(const BackendWritten&)> /*done*/) override {}
+  void read(std::vector<RowNumber> /*rows*/, RowsRead done) override { done(error_); }
+  void scan(const HistoryPart& /*part*/, RowsRead done) override { done(error_); }
+  void locate(Revision /*main*/, Callback<void(Result<RowNumber>)> done) override { done(error_); }
+
+  Error error_{Code::data_loss, "page 7 is corrupt"};
 };
 
 }  // namespace
@@ -118,6 +131,26 @@ TEST_CASE_FIXTURE(Starting, "a member serves beside voters that cannot compare")
     hashes(voter, Error{Code::unimplemented, "a sum of another kind"});
   }
   CHECK(member.is_ready);
+}
+
+TEST_CASE("a starting member that cannot read its own history halts") {
+  UnreadableBackend unreadable;
+  Starting starting;
+  HandMember& member = starting.member;
+  member.peers.probes.clear();
+  const Ports ports{member.log,     unreadable,    member.peers,
+                    member.tasks,   member.tokens, auth::StoreWorld::hash_of,
+                    &member.backend};
+  member.replica = std::make_unique<Replica>(
+      member.options.config, ports,
+      member.log.disk.restored(member.backend.applied, member.replica->node().conf_state()), Rng{7},
+      member.clock, Log{});
+  REQUIRE(member.replica->restore_state(member.backend.state()).has_value());
+  member.replica->start([] { FAIL_CHECK("the member is ready"); });
+  starting.publish();
+  member.run();
+  starting.responds(2, starting.position);
+  CHECK(member.tasks.halted.starts_with("this member cannot check its history: page 7 is corrupt"));
 }
 
 TEST_CASE("an empty initial member does not stand for election while another one holds data") {

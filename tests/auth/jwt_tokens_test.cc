@@ -1,10 +1,13 @@
 #include "server/auth/jwt/jwt_tokens.h"
 
 #include <doctest/doctest.h>
+#include <openssl/pem.h>
+#include <openssl/rsa.h>
 
 #include "common/rng.h"
 #include "server/auth/errors.h"
 #include "server/auth/jwt/base64url.h"
+#include "server/auth/jwt/key_file.h"
 #include "tests/auth/test_keys.h"
 #include "tests/common/fake_clock.h"
 #include "tests/common/test_seed.h"
@@ -183,4 +186,17 @@ TEST_CASE("the tokens of a replaced signing key last for a minute, also in the c
   CHECK_FALSE(world.is_valid(old));
   CHECK_FALSE(world.is_valid(old));  // without the cache
   CHECK(world.is_valid(fresh));
+}
+
+// The digest, the salt and two more bytes need 1,040 bits (RFC 8017 §9.1.1).
+TEST_CASE("a key that is too short for PS512 yields an error instead of a token") {
+  const KeyPtr key{EVP_RSA_gen(1024)};
+  const std::unique_ptr<BIO, decltype(&BIO_free)> bio{BIO_new(BIO_s_mem()), BIO_free};
+  REQUIRE(PEM_write_bio_PrivateKey(bio.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr) ==
+          1);
+  char* data = nullptr;
+  const auto size = static_cast<std::size_t>(BIO_get_mem_data(bio.get(), &data));
+  const FakeClock clock;
+  JwtTokens tokens{clock, load_test_key(*find_signing_method("PS512"), {{data, size}, {}}), 5min};
+  CHECK(tokens.sign(*tokens.assign({"u", AuthRevision{1}, {}, {}})).has_error());
 }

@@ -258,6 +258,10 @@ TEST_CASE("a proposed hash is stored unchanged; an older entry's password is has
 
   change.set_hashedpassword("not base64!");
   CHECK(world.store.apply(change).error() == no_password_user());
+  add.set_name("v");
+  add.set_hashedpassword("not base64!");
+  CHECK(world.store.apply(add).error() == no_password_user());
+  CHECK(world.store.find_user("v") == nullptr);
 }
 
 TEST_CASE("lists are sorted") {
@@ -296,9 +300,17 @@ TEST_CASE("restoring replaces everything, or nothing when a row is corrupt") {
   CHECK(other.authorizer.range(other.as("u"), "a", {}).has_value());
   CHECK(other.store.take_changes().empty());
 
-  rows.push_back({Bucket::auth_users, "x", "damaged"});
-  CHECK(other.store.restore(rows).error().code == Code::data_loss);
-  CHECK(other.store.find_user("u") != nullptr);
+  const std::vector<Store::Row> corrupt{{Bucket::auth_users, "x", "damaged"},
+                                        {Bucket::auth_roles, "x", "corrupt"},
+                                        {Bucket::auth, "authEnabled", ""},
+                                        {Bucket::auth, "authRevision", "short"}};
+  rows.push_back(corrupt.front());
+  for (const Store::Row& row : corrupt) {
+    rows.back() = row;
+    CHECK(other.store.restore(rows).error().code == Code::data_loss);
+    CHECK(other.store.find_user("u") != nullptr);
+    CHECK(other.store.is_enabled());
+  }
 
   REQUIRE(other.store.restore({}).has_value());  // a store that was never saved
   CHECK(other.store.find_user("u") == nullptr);

@@ -54,9 +54,14 @@ TEST_CASE("the provider is made of the files the options name") {
   const auto verifier = make("jwt,sign-method=ES256,pub-key=pub");
   CHECK(*(*verifier)->check(token, {}) == Identity{"u", AuthRevision{3}});
   CHECK((*verifier)->assign({"u", AuthRevision{3}, {}, {}}).error() == verify_only());
+  const auto signer = make("jwt,sign-method=ES256,priv-key=priv");
+  CHECK((*signer)->check(token, {}) == Identity{"u", AuthRevision{3}});
+  const std::string as_root = *(*both)->assign({"root", AuthRevision{3}, {}, {}});
+  CHECK_FALSE((*signer)->check(as_root + token.substr(token.rfind('.')), {}).has_value());
 
   CHECK(make("jwt,sign-method=ES256").error() == missing_key());
   CHECK(make("jwt,sign-method=ES256,priv-key=nowhere").error() == invalid_options());
+  CHECK(make("jwt,sign-method=ES256,priv-key=priv,pub-key=nowhere").error() == invalid_options());
   CHECK(make("jwt,sign-method=RS256,priv-key=priv").error().message ==
         "auth: no key for RS256 in the file given as priv-key");
 }

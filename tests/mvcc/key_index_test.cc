@@ -8,6 +8,8 @@
 
 #include <doctest/doctest.h>
 
+#include "server/mvcc/key_changes.h"
+
 using quorate::Revision;
 using quorate::RowNumber;
 using quorate::mvcc::Found;
@@ -376,4 +378,27 @@ TEST_CASE("a moved index keeps all its content") {
   third = std::move(other);
   CHECK(third.live_keys() == 1);
   CHECK(!third.find("z"));
+}
+
+TEST_CASE("the changes of a key omit the rows that a compaction under way will drop") {
+  KeyIndex index;
+  (void)index.put("k", Revision{2}, RowNumber{1});
+  (void)index.put("k", Revision{3}, RowNumber{2});
+  REQUIRE(index.remove("k", Revision{5}, RowNumber{3}));
+  (void)index.put("k", Revision{7}, RowNumber{4});
+  const auto kept_by = [&](std::int64_t compacted) {
+    std::string revisions;
+    index.visit_changes(KeyRange::all(), [&](auto /*key*/, const auto& changes) {
+      changes.for_newest(Revision{7}, Revision{compacted}, [&](const auto& change) {
+        revisions += std::to_string(change.main().value());
+        return true;
+      });
+      return KeyIndex::Visit::stop;
+    });
+    return revisions;
+  };
+  CHECK(kept_by(2) == "7532");
+  CHECK(kept_by(4) == "753");
+  CHECK(kept_by(5) == "75");  // a watch from the compacted revision still gets this deletion
+  CHECK(kept_by(6) == "7");
 }

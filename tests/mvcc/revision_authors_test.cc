@@ -7,6 +7,9 @@
 
 #include <doctest/doctest.h>
 
+#include "common/crc32c.h"
+#include "common/wire.h"
+
 namespace quorate::mvcc {
 namespace {
 
@@ -93,6 +96,30 @@ TEST_CASE("a flipped bit or a moved row makes authors unknown, never wrong") {
   }
   store.authors.restore({{Revision{512}, intact}}, Revision{1000});
   CHECK(store.count_known(0, 1000) == 0);
+}
+
+TEST_CASE("a malformed row of authors is deleted even if its checksum is right") {
+  // The number of users, each name with its length, and then pairs of a run's length and code.
+  const auto is_kept = [](const std::vector<std::uint64_t>& numbers) {
+    std::string content;
+    for (const std::uint64_t number : numbers) wire::append_varint(number, content);
+    std::string checksum;
+    wire::append_varint(crc32c(0, "0" + content), checksum);
+    StoredAuthors store{0};
+    store.table[Revision{}] = checksum + content;
+    store.restart(1000);
+    store.flush();
+    return !store.table.empty();
+  };
+  constexpr auto kUser = static_cast<std::uint64_t>(Author::Kind::user);
+  CHECK(is_kept({1, 1, 'u', 512, kUser}));
+  CHECK_FALSE(is_kept({}));
+  CHECK_FALSE(is_kept({513}));
+  CHECK_FALSE(is_kept({1, 2, 'u'}));
+  CHECK_FALSE(is_kept({1, 1, 'u', 0, kUser}));
+  CHECK_FALSE(is_kept({1, 1, 'u', 512, kUser, 1, 0}));
+  CHECK_FALSE(is_kept({1, 1, 'u', 512}));
+  CHECK_FALSE(is_kept({1, 1, 'u', 512, kUser + 1}));
 }
 
 TEST_CASE("a compaction keeps the authors of the values that it keeps") {

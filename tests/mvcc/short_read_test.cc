@@ -58,6 +58,11 @@ TEST_CASE_FIXTURE(SharedStore, "a short read finds nothing while a snapshot repl
   CHECK(read_short(store, {}, Revision{1}, no_rows));
 }
 
+TEST_CASE_FIXTURE(SharedStore, "a short read returns no part of a long range") {
+  for (int i = 0; i < 1100; ++i) put(std::to_string(i), "");
+  CHECK(!read_short(store, {}, store.revision(), no_rows));
+}
+
 TEST_CASE_FIXTURE(SharedStore, "another thread reads whole revisions while the index grows") {
   std::atomic<std::int64_t> newest = 1;
   std::int64_t wrong = 0;

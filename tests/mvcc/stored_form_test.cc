@@ -70,6 +70,11 @@ TEST_CASE("pairs of another form are refused") {
   CHECK_FALSE(parse_stored(key + "x", value).has_value());
   CHECK_FALSE(parse_stored(std::string(17, '\0'), value).has_value());
   CHECK_FALSE(parse_stored(key, value.substr(0, value.size() - 1)).has_value());
+  for (const std::size_t sign : {0, 9}) {  // of the main revision, and of the sub revision
+    std::string negative = key;
+    negative[sign] = '\x80';
+    CHECK_FALSE(parse_stored(negative, "").has_value());
+  }
   auto other = kPut;
   other.revision.main = Revision{301};
   CHECK_FALSE(parse_stored(key_of(*RowPtr::make(other, "k", "v")), value).has_value());

@@ -64,6 +64,7 @@ TEST_CASE("a refused change has no effect, also in a joint configuration") {
   CHECK(changed(voters({1, 2}), "add n0") == "(n1 n2)");
   const ConfState joint = after(voters({1, 2}), {"joint add n3"});
   CHECK(changed(joint, "remove n0") == to_text(joint));
+  CHECK(changed(voters({1}), "add n0, add n2") == "(n1 n2)&(n1) auto_leave");
 }
 
 TEST_CASE("more than one change goes through a joint configuration (thesis §4.3)") {
@@ -108,6 +109,9 @@ TEST_CASE("invalid configurations are recognised") {
   CHECK_FALSE(check_conf(voters({0, 1})).has_value());
   CHECK_FALSE(check_conf({.voters = {MemberId{1}}, .learners = {MemberId{1}}}).has_value());
   CHECK_FALSE(check_conf({.voters = {MemberId{1}}, .learners_next = {MemberId{2}}}).has_value());
+  ConfState demoted = after(voters({1, 2}), {"joint learner n2"});
+  demoted.voters = demoted.voters_outgoing;
+  CHECK_FALSE(check_conf(demoted).has_value());
   ConfState left_alone = voters({1});
   left_alone.auto_leave = true;
   CHECK_FALSE(check_conf(left_alone).has_value());

@@ -73,3 +73,19 @@ TEST_CASE("a leader sends a snapshot if a fetch fails") {
   lagging.run(false);
   CHECK(lagging.sends_snapshot);
 }
+
+TEST_CASE("fetched entries are not sent after a change of leader or to a removed member") {
+  Lagging lagging{Index{1}};
+  Cluster& cluster = lagging.cluster;
+  cluster.isolate(n3);
+  SUBCASE("another member leads") {
+    cluster.step(n2, TransferAsked{n1});
+  }
+  SUBCASE("the follower is removed") {
+    cluster.change(n2, "remove n3");
+  }
+  cluster.stabilize();
+  cluster.rejoin(n3);
+  cluster.step(n2, Fetched{n3, Index{2}, {Entry{Term{1}, Index{2}}}});
+  CHECK(cluster.network().empty());
+}

@@ -1,6 +1,7 @@
 // Thesis §6.4: reads that see every write acknowledged before them, without writing themselves.
 #include <doctest/doctest.h>
 
+#include "server/raft/state.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/members.h"
 
@@ -216,4 +217,20 @@ TEST_CASE("a read request without a context is ignored") {
   Cluster cluster = elected();
   cluster.step(n1, Received{{.type = MessageType::read_index, .to = n1, .from = n2}});
   CHECK(cluster.network().empty());
+}
+
+TEST_CASE("a leader that cannot confirm reads keeps a limited number and reports the others") {
+  Config config;
+  config.id = n1;
+  Node node{config, Rng{1}, DurableLog{}.restored(Index{}, {.voters = {n1, n2}})};
+  (void)node.step(Campaign{});
+  for (const auto type : {MessageType::pre_vote_response, MessageType::vote_response}) {
+    (void)node.step(Received{{.type = type, .to = n1, .from = n2, .term = Term{1}}});
+  }
+  (void)node.step(Persisted{PersistId{1}});
+  REQUIRE(node.role() == Role::leader);
+  const Event read = ReadAsked{SharedBytes{"q"}};
+  std::size_t kept = 0;
+  while (kept <= kReadsWaitingMax && node.step(read).reads_dropped.empty()) ++kept;
+  CHECK(kept == kReadsWaitingMax);
 }

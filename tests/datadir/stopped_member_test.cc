@@ -225,4 +225,12 @@ TEST_CASE_FIXTURE(Directory, "forcing an empty directory is remembered at the ne
     append(data, *data.bootstrap);
   }
   CHECK(was_forced);
+
+  INFO("an unreadable mark refuses only a forced start");
+  std::filesystem::remove(place.member / "forced");
+  std::filesystem::create_symlink("forced", place.member / "forced");
+  CHECK_THROWS_WITH(std::ignore = open_data_dir(settings, loop, clock, Log{}),
+                    doctest::Contains{"remove the flag"});
+  settings.is_left_alone = false;
+  CHECK_NOTHROW(std::ignore = open_data_dir(settings, loop, clock, Log{}));
 }

@@ -427,6 +427,7 @@ class Opening {
 
   // The mark is written before the forced entries, so a crash may have left only the mark.
   [[nodiscard]] bool was_forced() const {
+    if (!settings_.is_left_alone) return false;
     const auto forced_at = read_forced_mark(*out_.disk, paths_);
     return forced_at &&
            (*forced_at <= out_.raft.start_index || term_at(out_.raft, *forced_at).has_value());

@@ -27,7 +27,7 @@ struct Stored {
   wal::Identity identity;
   const Roster& roster;  // at the end of the WAL
   const raft::Restored& raft;
-  bool was_forced = false;  // the last start had --force-new-cluster
+  bool was_forced = false;  // this start and the last have --force-new-cluster
   bool is_unused = false;   // the WAL is whole, and no client has ever written to it
 };
 

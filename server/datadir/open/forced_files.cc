@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cstdio>
 #include <fcntl.h>
+#include <stdexcept>
 #include <string>
 
 #include "common/ensure.h"
@@ -46,7 +47,11 @@ fs::path forced_mark(const Layout& place) {
 
 std::optional<Index> read_forced_mark(Disk& disk, const Layout& place) {
   const auto file = read_small_file(disk, forced_mark(place));
-  const std::string text = file ? file->value_or("") : "";
+  if (!file) {
+    throw std::runtime_error{file.error().message + ". That file records a start with " +
+                             "--force-new-cluster: remove the flag, or make the file readable"};
+  }
+  const std::string text = file->value_or("");
   std::uint64_t last = 0;
   const bool is_number =
       std::from_chars(text.data(), text.data() + text.size(), last).ec == std::errc{};

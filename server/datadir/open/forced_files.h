@@ -13,7 +13,7 @@
 namespace quorate::datadir {
 
 // This file records that the last start was forced, and the WAL's last index at that time. The next
-// start uses it to notice that the flag was left on.
+// start uses it to notice that the flag was left on. A read error throws std::runtime_error.
 [[nodiscard]] std::filesystem::path forced_mark(const Layout& place);
 [[nodiscard]] std::optional<Index> read_forced_mark(Disk& disk, const Layout& place);
 [[nodiscard]] Status write_forced_mark(Disk& disk, const Layout& place, Index last);

@@ -1,12 +1,20 @@
 #include "tests/fuzz/bucket_fuzz.h"
 
 #include <map>
+#include <sstream>
 
+#include "common/byte_order.h"
+#include "common/crc32c.h"
 #include "common/http/proxy.h"
 #include "common/s3/location.h"
 #include "common/s3/responses.h"
 #include "common/s3/temporary_credentials.h"
+#include "server/backup/archive_reader.h"
+#include "server/backup/bucket/note.h"
+#include "tests/boltfile/images.h"
+#include "tests/fuzz/parsers/memory_file.h"
 #include "tests/pack/streams.h"
+#include "tests/sim/fake_disk.h"
 
 namespace quorate::fuzz {
 namespace {
@@ -98,6 +106,77 @@ bool check_packed(const std::string& bytes) {
   return whole && chunked;
 }
 
+bool check_payload(std::string_view payload) {
+  int changes = 0;
+  const Status rows = backup::parse_rows(payload, [&](const mvcc::StoredRow&) {
+    ++changes;
+    return Status{};
+  });
+  const Status entries = backup::parse_entries(payload, [&](const auto&) { ++changes; });
+  if (!rows || !entries) return false;
+  ENSURE(backup::has_changes(payload) == (changes > 0));
+  return true;
+}
+
+// A walk neither skips entries nor goes back, and it reports the corruption that a check finds.
+bool check_segment(const std::string& bytes) {
+  sim::FakeDisk disk{Rng{1}};
+  ENSURE(disk.make_dir("/archive").has_value());
+  disk.put(backup::segment_path("/archive", 1), bytes);
+  const auto segments = backup::list_segments(disk, "/archive");
+  if (!segments) return false;
+  bool are_valid = true;
+  const auto take = [&](const backup::Point& before, const backup::BlockHead& head,
+                        std::string_view payload) -> Result<bool> {
+    ENSURE(head.after <= before.index);
+    ENSURE(head.end.index >= before.index);
+    are_valid = check_payload(payload) && are_valid;
+    return true;
+  };
+  const auto walked = backup::walk_archive(disk, *segments, {}, take).value();
+  const auto checked = backup::read_segment(disk, segments->at(0)).value();
+  ENSURE(checked.corruption.empty() || walked.gap);
+  return are_valid && !walked.gap && checked.last == walked.reached.index;
+}
+
+// archive_format.h has the offsets.
+std::string with_block_checksums(std::string segment) {
+  for (auto at = backup::kSegmentHeaderBytes; at + backup::kBlockHeadBytes <= segment.size();) {
+    char* const head = &segment[at];
+    at += backup::kBlockHeadBytes;
+    const auto payload =
+        std::string_view{segment}.substr(at, get_little_endian<std::uint64_t>(head));
+    put_little_endian(std::uint64_t{payload.size()}, head);
+    put_little_endian(crc32c(0, payload), head + 40);
+    put_little_endian(crc32c(0, {head, 44}), head + 44);
+    at += payload.size();
+  }
+  return segment;
+}
+
+bool check_note(const std::string& bytes) {
+  const auto note = backup::parse_note(bytes);
+  if (!note) return false;
+  const std::string written = backup::encode_note(*note);
+  ENSURE(backup::encode_note(backup::parse_note(written).value()) == written);
+  return true;
+}
+
+bool check_label(const std::string& text) {
+  std::map<std::string, std::string> pairs;
+  std::istringstream words{text.substr(0, boltfile::kKeyBytesMax)};
+  for (std::string key; words >> key;) words >> pairs[key];
+  const MemoryFile file{boltfile::write_snapshot(
+      {{std::string{backup::kLabelBucket}, {pairs.begin(), pairs.end()}}, {"key", {}}})};
+  const backup::SnapshotInfo info = backup::snapshot_info(file.path());
+  if (info.origin.history.empty()) return false;
+  ENSURE(backup::archive_path("/backups", info.origin.history).parent_path() == "/backups");
+  // An upload has the label's time in its name.
+  ENSURE(backup::parse_stored(name_of(backup::Stored{info.point})).value().end.time ==
+         info.point.time);
+  return true;
+}
+
 }  // namespace
 
 bool check_bucket_input(std::string_view input) {
@@ -118,6 +197,16 @@ bool check_bucket_input(std::string_view input) {
       return check_packed(rest);
     case BucketInput::encrypted:
       return check_packed(test::packed(test::Format::age, rest));
+    case BucketInput::segment:
+      return check_segment(rest);
+    case BucketInput::blocks:
+      return check_segment(with_block_checksums(rest));
+    case BucketInput::note:
+      return check_note(rest);
+    case BucketInput::name:
+      return backup::parse_stored(rest) || backup::parse_history_folder(rest);
+    case BucketInput::label:
+      return check_label(rest);
   }
   return false;
 }

@@ -18,8 +18,13 @@ enum class BucketInput : unsigned char {
   setting,      // the value of each variable in turn
   packed,
   encrypted,  // gets a valid encryption, so that its content is parsed
+  segment,    // of an archive
+  blocks,     // a segment whose blocks get valid checksums
+  note,
+  name,   // of an object or folder
+  label,  // of a snapshot: a key and its value on each line
 };
-inline constexpr unsigned kBucketInputCount = 7;
+inline constexpr unsigned kBucketInputCount = 12;
 inline constexpr std::string_view kFuzzedSecret = "never/in+a-log";
 
 // Aborts if a property does not hold. Returns true if the input was accepted. Opens no connection.

@@ -43,7 +43,7 @@ std::uint64_t number_in(const char* name, std::uint64_t otherwise) {
 }  // namespace
 
 TEST_CASE("corrupt responses, settings and backups are read or refused, and leak no secret") {
-  const std::uint64_t rounds = number_in("QUORATE_FUZZ_ROUNDS", 7000);
+  const std::uint64_t rounds = number_in("QUORATE_FUZZ_ROUNDS", 12000);
   const std::uint64_t seed = first_seed();
   MESSAGE("replay with: QUORATE_SEED=" << seed << " QUORATE_FUZZ_ROUNDS=" << rounds
                                        << " bucket_fuzz_test");

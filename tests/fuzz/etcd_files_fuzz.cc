@@ -3,11 +3,14 @@
 #include <cstddef>
 #include <string>
 
+#include "common/boltfile/cursor.h"
 #include "common/crc32c.h"
 #include "common/wire.h"
 #include "server/datadir/etcd/etcd_log.h"
 #include "server/datadir/etcd/v2_replay.h"
 #include "server/raft/conf_changer.h"
+#include "tests/fuzz/parsers/memory_file.h"
+#include "tests/fuzz/targets.h"
 #include "tests/sim/fake_disk.h"
 
 namespace quorate::fuzz {
@@ -72,13 +75,50 @@ bool check_snap_file(std::string_view snapshot) {
   return true;
 }
 
+std::string with_meta_pages(std::string_view bytes) {
+  boltfile::Meta meta{.page_bytes = kBoltPageBytes, .root = take_byte(bytes)};
+  if (const unsigned page = take_byte(bytes); page != 0) meta.freelist = page;
+  meta.high_water = 2 + (bytes.size() + kBoltPageBytes - 1) / kBoltPageBytes;
+  std::string file = make_meta_page(0, meta) + make_meta_page(1, meta);
+  file.append(bytes).resize(meta.high_water * kBoltPageBytes);
+  return file;
+}
+
+// In a file that passes the check, a search finds the same pairs as a walk.
+void check_bolt_bucket(const boltfile::Bucket& bucket, const Status& checked) {
+  std::string_view previous;
+  boltfile::Cursor cursor = bucket.cursor();
+  for (auto pair = cursor.next(); pair && *pair; pair = cursor.next()) {
+    ENSURE(std::exchange(previous, (*pair)->key) < (*pair)->key);
+    const auto found = bucket.find((*pair)->key);
+    ENSURE(!checked || found.value() == (*pair)->value);
+  }
+  const auto last = bucket.last();
+  ENSURE(!checked || last.value().value_or(boltfile::Pair{}).key == previous);
+}
+
+bool check_bolt_file(std::string_view bytes) {
+  const auto file = boltfile::File::open(MemoryFile{bytes}.path());
+  if (!file) return false;
+  const Status checked = file->check();
+  ENSURE(file->digest() || !checked);
+  boltfile::Cursor names = file->root().cursor();
+  for (auto name = names.next(); name && *name; name = names.next()) {
+    const auto bucket = file->bucket((*name)->key);
+    ENSURE(!checked || bucket.value());
+    if (bucket && *bucket) check_bolt_bucket(**bucket, checked);
+  }
+  return checked.has_value();
+}
+
 }  // namespace
 
 bool check_etcd_files(std::string_view input) {
   if (input.empty()) return false;
-  const auto kind = static_cast<EtcdInput>(static_cast<unsigned char>(input[0]) % 3);
+  const auto kind = static_cast<EtcdInput>(static_cast<unsigned char>(input[0]) % kEtcdInputCount);
   input.remove_prefix(1);
   if (kind == EtcdInput::crafted_snap) return check_snap_file(input);
+  if (kind == EtcdInput::crafted_pages) return check_bolt_file(with_meta_pages(input));
   return check_log_files(kind == EtcdInput::log_files ? std::string{input} : with_checksums(input));
 }
 

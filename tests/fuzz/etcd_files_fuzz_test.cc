@@ -40,14 +40,14 @@ std::uint64_t setting(const char* name, std::uint64_t otherwise) {
 }  // namespace
 
 TEST_CASE("corrupt files of etcd are read or refused, and never crash the reader") {
-  const std::uint64_t rounds = setting("QUORATE_FUZZ_ROUNDS", 6000);
+  const std::uint64_t rounds = setting("QUORATE_FUZZ_ROUNDS", 8000);
   const std::uint64_t seed = first_seed();
   MESSAGE("replay with: QUORATE_SEED=" << seed << " QUORATE_FUZZ_ROUNDS=" << rounds
                                        << " etcd_files_fuzz_test");
   Rng rng{seed};
   for (std::uint64_t round = 0; round < rounds; ++round) {
     CAPTURE(round);
-    const auto kind = static_cast<EtcdInput>(round % 3);
+    const auto kind = static_cast<EtcdInput>(round % fuzz::kEtcdInputCount);
     std::string bytes = valid_input(kind, rng);
     const auto changes = rng.below(4);
     for (std::uint64_t n = 0; n < changes; ++n) corrupt(bytes, rng);

@@ -3,8 +3,14 @@
 
 # Each of these has NAME_fuzz.cc, and a test program of its own.
 fuzz_targets = {
-  'bucket' : {'deps' : [pack_dep, s3_dep], 'sources' : ['seeds/bucket.cc']},
-  'etcd_files' : {'deps' : [datadir_dep, fake_disk_dep], 'sources' : ['seeds/etcd_files.cc']},
+  'bucket' : {
+    'deps' : [backup_dep, fake_disk_dep],
+    'sources' : ['seeds/bucket.cc', '../boltfile/images.cc'],
+  },
+  'etcd_files' : {
+    'deps' : [boltfile_dep, datadir_dep, fake_disk_dep],
+    'sources' : ['seeds/etcd_files.cc', '../boltfile/images.cc'],
+  },
   'hostile' : {
     'deps' : [v3_dep, grpc_wire_dep, message_dep, message_json_dep, proto_dep, v2_dep],
     'sources' : ['hostile_input.cc', 'lone_member.cc', 'message_fuzz.cc', 'server_fuzz.cc'],
@@ -15,6 +21,8 @@ fuzz_targets = {
     'sources' : [
       'cluster_member.cc', 'hostile_input.cc', 'peer_snapshot_fuzz.cc', 'peer_port_fuzz.cc',
       'peer_response_fuzz.cc', 'random_messages.cc', '../backend/sample_rows.cc',
+      # The rest of their library needs most of the server.
+      '../../server/bootstrap/decision/report.cc', '../../server/bootstrap/probe/wire.cc',
     ],
   },
   'wal' : {
@@ -26,16 +34,25 @@ fuzz_targets = {
 parser_targets = {
   'config' : [config_dep],
   'import' : [ctl_transfer_dep],
-  'jwt' : [auth_dep],
+  'jwt' : [auth_dep, message_dep],
   'protobuf' : [
     lease_dep, message_dep, proto_dep,
     # The rest of its library needs most of the server.
     declare_dependency(sources : files('../../server/peer/wire/message_codec.cc')),
   ],
-  'saved_index' : [mvcc_dep],
+  'saved_index' : [
+    backend_dep, datadir_dep, event_loop_dep, fake_disk_dep,
+    declare_dependency(sources : files('../backend/sample_rows.cc')),
+  ],
   'sqlite_pages' : [declare_dependency(link_with : mapped_lib), mvcc_dep, sqlite_dep],
   'times' : [common_dep],
-  'txn' : [ctl_v3_dep],
+  'txn' : [
+    ctl_v3_dep,
+    declare_dependency(sources : files(
+      'parsers/responses.cc', '../../ctl/overview/metrics_page.cc',
+      '../../ctl/v2/key_response_reader.cc', '../../ctl/v2/node.cc',
+    )),
+  ],
   'x509' : [
     peers_dep, tls_dep,
     declare_dependency(compile_args : '-DPROJECT_ROOT="@0@"'.format(meson.project_source_root())),

@@ -14,6 +14,8 @@ bool feed_stream(std::string_view bytes);
 bool feed_peer_port(std::string_view bytes);
 // The response to each request that a member makes of another one, over loopback.
 bool feed_peer_response(std::string_view bytes);
+// The body of a response, for the parsers that need no connection: reports and times.
+bool feed_peer_body(std::string_view bytes);
 // An uploaded snapshot, through the disk into a replica. The first byte chooses its format. Each
 // three further bytes change one byte of a valid snapshot.
 bool feed_peer_snapshot(std::string_view bytes);
@@ -21,6 +23,7 @@ bool feed_peer_snapshot(std::string_view bytes);
 std::vector<std::string> stream_corpus();
 std::vector<std::string> peer_port_corpus();
 std::vector<std::string> peer_response_corpus();
+std::vector<std::string> peer_body_corpus();
 std::vector<std::string> peer_snapshot_corpus();
 
 }  // namespace quorate::fuzz

@@ -20,6 +20,10 @@ TEST_CASE("no response of another member breaks an invariant") {
   CHECK(survives("peer response", peer_response_corpus(), feed_peer_response, 150));
 }
 
+TEST_CASE("a report is refused, or survives printing and parsing") {
+  CHECK(survives("peer body", peer_body_corpus(), feed_peer_body, 1'000));
+}
+
 TEST_CASE("an uploaded image is adopted or refused") {
   CHECK(survives("peer snapshot", peer_snapshot_corpus(), feed_peer_snapshot, 100));
 }

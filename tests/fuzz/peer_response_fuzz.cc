@@ -3,10 +3,12 @@
 #include <atomic>
 #include <thread>
 
+#include "server/bootstrap/probe/wire.h"
 #include "server/peer/base/position.h"
 #include "server/peer/clients/member_lists.h"
 #include "server/peer/peer.h"
 #include "server/peer/wire/leader_wire.h"
+#include "server/peer/wire/time_wire.h"
 #include "tests/dial/listeners.h"
 #include "tests/fuzz/cluster_member.h"
 #include "tests/fuzz/peer_fuzz.h"
@@ -117,6 +119,26 @@ bool feed_peer_response(std::string_view bytes) {
     ask_as_running_member(parrot.url());
     ask_as_joining_member(parrot.url());
   });
+}
+
+bool feed_peer_body(std::string_view bytes) {
+  (void)peer::parse_time_page({{200, {}}, std::string{bytes}}, kFuzzedCluster);
+  (void)bootstrap::parse_address(bytes);
+  const auto report = bootstrap::parse_report(bytes);
+  return !report || bootstrap::parse_report(to_json(*report));
+}
+
+std::vector<std::string> peer_body_corpus() {
+  const Url url = Url::parse("http://a:1").value();
+  const bootstrap::Machine machine{bootstrap::Incarnation{5}, "a", {url}};
+  const bootstrap::Waiting waiting{.machine = machine, .promise = bootstrap::Promise{{machine}}};
+  bootstrap::Running running{.cluster = kFuzzedCluster, .peer_urls = {url}};
+  running.members.emplace_back().id = kFuzzedMember;
+  running.removed = {MemberId{3}};
+  running.contacts[MemberId{2}] = {};
+  return {to_json(bootstrap::Address{{}, url}), to_json(bootstrap::Report{{}, waiting}),
+          to_json(bootstrap::Report{{}, running}),
+          peer::time_page_json(kFuzzedCluster, {{{Revision{2}, Revision{5}, {}}}, Revision{9}})};
 }
 
 std::vector<std::string> peer_response_corpus() {

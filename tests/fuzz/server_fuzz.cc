@@ -6,6 +6,7 @@
 #include "common/grpc/frame.h"
 #include "proto/rpc.pb.h"
 #include "tests/fuzz/lone_member.h"
+#include "tests/fuzz/seeds/http2.h"
 
 namespace quorate::fuzz {
 namespace {
@@ -29,11 +30,19 @@ bool is_alive(LoneMember& member) {
   return response.starts_with("HTTP/1.1 200 OK\r\n");
 }
 
-bool feed(Protocol protocol, std::string_view bytes) {
+std::unique_ptr<LoneMember>& shared_member() {
   static std::unique_ptr<LoneMember> member;
+  return member;
+}
+
+bool feed(Protocol protocol, std::string_view bytes) {
+  auto& member = shared_member();
   static int inputs = 0;
   if (bytes.empty()) return true;
-  if (inputs++ % kInputsPerMember == 0) member = std::make_unique<LoneMember>();
+  if (inputs++ % kInputsPerMember == 0 || !member) {
+    member = std::make_unique<LoneMember>();
+    ENSURE(is_alive(*member));  // so that reads find a key
+  }
   const auto choice = static_cast<unsigned char>(bytes[0]);
   const auto reading = choice % 2 == 0 ? Reading::on : Reading::off;
   const std::size_t chunk_bytes = choice < 128 ? 1 + choice : 100'000;
@@ -41,28 +50,10 @@ bool feed(Protocol protocol, std::string_view bytes) {
   return member->is_quiet() && is_alive(*member) && member->is_quiet();
 }
 
-// ---- HTTP/2, with header fields that need no table (RFC 7541 §6.2.2)
+// ---- HTTP/2
 
-std::string frame(char type, char flags, char stream, std::string_view payload) {
-  const auto size = payload.size();
-  std::string out{static_cast<char>(size >> 16),
-                  static_cast<char>(size >> 8),
-                  static_cast<char>(size),
-                  type,
-                  flags,
-                  0,
-                  0,
-                  0,
-                  stream};
-  return out.append(payload);
-}
-
-std::string field(std::string_view name, std::string_view value) {
-  std::string out{'\0', static_cast<char>(name.size())};
-  out.append(name);
-  out += static_cast<char>(value.size());
-  return out.append(value);
-}
+using http2::field;
+using http2::frame;
 
 std::string head(std::string_view path) {
   return field(":method", "POST") + field(":scheme", "http") + field(":path", path) +
@@ -129,6 +120,10 @@ bool feed_http2(std::string_view bytes) {
   return feed(Protocol::http2, bytes);
 }
 
+void forget_member() {
+  shared_member().reset();
+}
+
 // A client's WebSocket frame with a mask of zeros (RFC 6455 §5.2).
 std::string message(char first, std::string_view payload) {
   std::string out{first, static_cast<char>(0x80 | payload.size())};
@@ -169,6 +164,30 @@ std::vector<std::string> http1_corpus() {
     corpus.push_back(chunk + with_length + websocket());
     corpus.push_back(chunk + "OPTIONS * HTTP/1.1\r\nHost: x\r\nOrigin: y\r\n\r\n" + range);
   }
+  return corpus;
+}
+
+std::vector<std::string> route_corpus() {
+  const auto ask = [](const std::string& line, const std::string& headers = {}) {
+    return line + " HTTP/1.1\r\nHost: x\r\n" + headers + "\r\n";
+  };
+  std::vector<std::string> corpus{
+      ask("PUT /kv/a%2F?ttl=30s", "If-None-Match: *\r\nContent-Length: 1\r\n") + 'v',
+      ask("GET /kv/a?revision=2&serializable", "If-None-Match: W/\"2\", \"3\"\r\n"),
+      ask("GET /kv/?prefix&limit=2&batch=1&from=a&keys_only=true"),
+      ask("GET /kv/a?watch&after=2&keep_alive=1s", "Last-Event-ID: 3.1\r\n"),
+      ask("DELETE /kv/a", "If-Match: \"2\"\r\nAuthorization: Basic cm9vdDpw\r\n"),
+      ask("DELETE /kv/a/?prefix&force", "Origin: http://x\r\n"),
+      ask("PUT /v2/keys/a?value=b&ttl=5&prevExist=false"),
+      ask("GET /v2/keys/?recursive=true&sorted=true"),
+      ask("GET /readyz?verbose&exclude=a"),
+      post("/v3/kv/txn", R"({"compare":[{"key":"YQ==","version":1}],"failure":[)"
+                         R"({"request_delete_range":{"key":"YQ==","prev_kv":true}}]})"),
+      post("/v3/lease/grant", R"({"TTL":60,"ID":7})"),
+      post("/v3/lease/keepalive", R"({"ID":7} {"ID":"8"})"),
+      post("/v3/watch", R"({"create_request":{"key":"YQ==","start_revision":2}})"),
+      websocket()};
+  for (std::string& input : corpus) input.insert(0, "\xfe");
   return corpus;
 }
 

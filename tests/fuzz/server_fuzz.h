@@ -12,9 +12,13 @@ namespace quorate::fuzz {
 // must still serve a valid request.
 bool feed_http1(std::string_view bytes);
 bool feed_http2(std::string_view bytes);
+// Until this call, inputs may share a member and its keys.
+void forget_member();
 
 std::vector<std::string> http1_corpus();
 std::vector<std::string> http2_corpus();
+// One short request each, for feed_http1().
+std::vector<std::string> route_corpus();
 std::vector<std::string> v2_corpus();  // for feed_http1
 
 }  // namespace quorate::fuzz

@@ -20,8 +20,8 @@ std::string fuzz_input(FuzzInput kind, const std::vector<std::string>& chunks);
 // be dumped, and keeps what is appended. A WAL that is refused cannot be dumped either.
 void check_fuzz_input(std::string_view input);
 
-// The chunks of a short random workload: its segments, or its groups of records.
-std::vector<std::string> real_files(Rng rng);
+// The chunks of a short random workload: `count` segments, or its groups of records.
+std::vector<std::string> real_files(Rng rng, std::size_t count);
 std::vector<std::string> real_records(Rng rng);
 
 }  // namespace quorate::wal

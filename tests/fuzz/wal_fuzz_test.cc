@@ -52,7 +52,7 @@ TEST_CASE("corrupt files of the log are read or refused, and never crash the rea
                                     << " wal_fuzz_test");
   Rng rng{seed};
   std::vector<std::vector<std::string>> logs;
-  for (int i = 0; i < 20; ++i) logs.push_back(real_files(rng.fork()));
+  for (int i = 0; i < 20; ++i) logs.push_back(real_files(rng.fork(), 3));
   for (int i = 0; i < rounds; ++i) {
     CAPTURE(i);
     const auto kind = rng.chance(1, 2) ? FuzzInput::raw : FuzzInput::crafted;

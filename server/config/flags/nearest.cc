@@ -25,6 +25,7 @@ void Nearest::offer(std::string_view typed, std::string_view name, std::string_v
   const std::string wrong = bare_name(typed);
   const std::string right = bare_name(name);
   if (right.empty() || wrong.size() > right.size() + kEditsMax) return;
+  if (right.size() > wrong.size() + kEditsMax) return;
   const std::size_t distance = cli::edit_distance(wrong, right);
   if (distance > std::min(kEditsMax, right.size() / 3)) return;
   if (!suggestion_.empty() && distance >= distance_) return;

@@ -1,9 +1,12 @@
 // JWTs. An input is a token as it is. It is also a header, a line feed and claims, which get a
-// valid signature, so that the claims are parsed.
+// valid signature, so that the claims are parsed. And it is a stored user or role, or --auth-token.
 #include <algorithm>
 
+#include "common/parse_message.h"
 #include "server/auth/jwt/base64url.h"
 #include "server/auth/jwt/jwt_tokens.h"
+#include "server/auth/records.h"
+#include "server/auth/tokens/token_options.h"
 #include "tests/common/fake_clock.h"
 #include "tests/fuzz/targets.h"
 
@@ -20,7 +23,21 @@ std::string token_for(const auth::Identity& user, auth::JwtTokens& tokens) {
   return tokens.sign(tokens.assign({user.username, user.revision, {}, {}}).value()).value();
 }
 
+void check_auth_records(std::string_view input) {
+  if (const auto user = auth::decode_user("a", input)) {
+    const std::string stored = encode_user("a", *user);
+    ENSURE(encode_user("a", auth::decode_user("a", stored).value()) == stored);
+    for (const std::string& role : user->roles) ENSURE(user->has_role(role));
+  }
+  if (const auto role = auth::decode_role("a", input)) {
+    const std::string stored = encode_role("a", *role);
+    ENSURE(encode_role("a", auth::decode_role("a", stored).value()) == stored);
+  }
+}
+
 void check_jwt(std::string_view input) {
+  check_auth_records(input);
+  (void)auth::parse_token_options(input);
   if (const auto bytes = auth::decode_base64url(input)) {
     ENSURE(auth::encode_base64url(*bytes) == input);
   }
@@ -42,11 +59,15 @@ void check_jwt(std::string_view input) {
 }  // namespace
 
 Target jwt_target() {
+  print_no_parse_errors();
   auto other = tokens_with("another secret");
   const std::string header = "{\"alg\":\"HS256\",\"typ\":\"JWT\"}\n";
   return {
       check_jwt,
       {token_for({"root", auth::AuthRevision{3}}, other),
+       auth::encode_user("a", {"hash", {"r", "\xff"}, true}),
+       auth::encode_role("a", {{{auth::PermissionType::write, "a", "b"}, {{}, "c", ""}}}),
+       "jwt,pub-key=a,priv-key=b,sign-method=RS256,ttl=5m",
        header + R"({"exp":1300,"revision":3,"username":"root"})",
        header + R"({"nbf":-1.5e2,"revision":9007199254740992,"username":"\u00e9\n","a":[null]})",
        "{\"alg\":\"none\",\"crit\":[\"exp\"]}\n{}"}};

@@ -8,6 +8,7 @@
 
 #include "common/json/base64.h"
 #include "common/text/pem_file.h"
+#include "common/tls/name_constraints.h"
 #include "common/tls/name_syntax.h"
 #include "common/tls/names.h"
 #include "common/tls/owned.h"
@@ -80,6 +81,8 @@ void check_x509(std::string_view input) {
   (void)checked_verification({chain.front()}, {tls::Role::client}).has_host(kSeedHost);
   (void)tls::names_of(chain.front());
   (void)tls::check_limits(chain, tls::Role::client);
+  (void)tls::check_constrained_names(chain);
+  (void)tls::do_constraints_allow(chain, kSeedHost);
   for (const tls::Certificate& each : chain) (void)tls::check_syntax(each);
 }
 

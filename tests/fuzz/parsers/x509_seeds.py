@@ -11,6 +11,9 @@ def main():
     cases = [odd.case for odd in odd_chains.all_cases(random.Random(1), 0)]
     for case in cases:
         print(b64(b"".join(each.der for each in case.presented + case.trusted)))
+    # A certificate that is trusted itself needs no valid signature, and runs several times faster.
+    for case in cases[::2]:
+        print(b64(case.presented[0].der))
     leaf = cases[0].presented[0]
     print(b64(leaf.der + revocation_list(leaf.issuer, [leaf.serial])))
     for style in PEM_STYLES:

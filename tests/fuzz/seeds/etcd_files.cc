@@ -1,7 +1,8 @@
-// Valid WAL and .snap files of etcd.
+// Valid WAL, .snap and bbolt files of etcd.
 #include <array>
 
 #include "server/v2store/command.h"
+#include "tests/boltfile/images.h"
 #include "tests/datadir/etcd/crafted_log.h"
 #include "tests/fuzz/etcd_files_fuzz.h"
 #include "tests/fuzz/targets.h"
@@ -53,6 +54,18 @@ std::string short_records(const std::string& file) {
   return bytes;
 }
 
+// Our writer makes no freelist, so half of the files get an empty one here.
+std::string bolt_pages(Rng& rng) {
+  std::string file = boltfile::write_snapshot(
+      {{"key", boltfile::random_pairs(rng, rng.below(10), 8, 1500)}, {"meta", {{"a", "b"}}}},
+      {kBoltPageBytes});
+  const boltfile::Meta meta = boltfile::choose_meta(file).value();
+  const boltfile::PageId freelist = rng.below(2) * meta.high_water;
+  if (freelist != 0) boltfile::append_head({freelist, boltfile::kFreelistFlag}, file);
+  return std::string{static_cast<char>(meta.root), static_cast<char>(freelist)} +
+         file.substr(std::size_t{2} * kBoltPageBytes);
+}
+
 }  // namespace
 
 std::string valid_input(EtcdInput kind, Rng& rng) {
@@ -62,6 +75,7 @@ std::string valid_input(EtcdInput kind, Rng& rng) {
     return bytes.append(kNextFile).append(log.bytes()).append(rng.below(2) * 600, '\0');
   }
   if (kind == EtcdInput::crafted_records) return short_records(random_log(rng, nullptr).bytes());
+  if (kind == EtcdInput::crafted_pages) return bolt_pages(rng);
   raftpb::Snapshot snapshot;
   snapshot.set_data(std::string{kCraftedDocument});
   snapshot.mutable_metadata()->mutable_conf_state()->add_voters(CraftedLog::kMember.value());
@@ -71,8 +85,8 @@ std::string valid_input(EtcdInput kind, Rng& rng) {
 Target etcd_files_target() {
   Target target{[](std::string_view input) { check_etcd_files(input); }, {}};
   Rng rng{1};
-  for (unsigned i = 0; i < 10 * 3; ++i) {
-    const auto kind = static_cast<EtcdInput>(i % 3);
+  for (unsigned i = 0; i < 10 * kEtcdInputCount; ++i) {
+    const auto kind = static_cast<EtcdInput>(i % kEtcdInputCount);
     target.seeds.push_back(static_cast<char>(kind) + valid_input(kind, rng));
   }
   return target;

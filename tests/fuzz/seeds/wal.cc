@@ -1,24 +1,38 @@
 // Valid WALs.
+#include "server/wal/wal.h"
+
+#include "server/wal/directory.h"
 #include "server/wal/format.h"
 #include "tests/fuzz/targets.h"
 #include "tests/fuzz/wal_fuzz.h"
+#include "tests/sim/fake_disk.h"
+#include "tests/sim/manual_executor.h"
 #include "tests/wal/encoded.h"
-#include "tests/wal/log_host.h"
 #include "tests/wal/workload.h"
 
 namespace quorate::wal {
 
-std::vector<std::string> real_files(Rng rng) {
-  LogHost host{rng.next()};
-  auto wal = host.create();
+std::vector<std::string> real_files(Rng rng, std::size_t count) {
+  sim::FakeDisk disk{rng.fork()};
+  disk.set_block_bytes(512);
+  sim::ManualExecutor executor;
+  SystemClock clock;
+  Options options;
+  options.dir = "/wal";
+  options.segment_bytes_first = options.segment_bytes_max = 8 * 1024;
+  const auto wal =
+      Wal::create({.disk = disk, .executor = executor, .clock = clock, .worker = &executor},
+                  options, {ClusterId{1}, MemberId{2}});
   Workload workload{rng.fork()};
-  while (host.segments().size() < 3) {
+  while (read_directory(disk, "/wal").value().segments.size() < count) {
     auto step = workload.next();
-    if (step.batch) host.append(*wal, std::move(*step.batch));
+    if (step.batch) wal.value()->append(std::move(*step.batch), [](const WriteStats&) {});
+    executor.run();
   }
   std::vector<std::string> files;
-  for (const auto& [name, bytes] : host.image()) {
-    if (name.ends_with(".wal")) files.push_back(bytes);
+  const auto items = disk.list("/wal");
+  for (const DirItem& item : items.value()) {
+    if (item.name.ends_with(".wal")) files.push_back(disk.bytes("/wal/" + item.name));
   }
   return files;
 }
@@ -44,7 +58,7 @@ Target wal_target() {
   Target target{wal::check_fuzz_input, {}};
   Rng rng{1};
   for (int i = 0; i < 10; ++i) {
-    target.seeds.push_back(fuzz_input(wal::FuzzInput::raw, wal::real_files(rng.fork())));
+    target.seeds.push_back(fuzz_input(wal::FuzzInput::raw, wal::real_files(rng.fork(), 2)));
     target.seeds.push_back(fuzz_input(wal::FuzzInput::crafted, wal::real_records(rng.fork())));
   }
   return target;

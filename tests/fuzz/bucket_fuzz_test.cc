@@ -62,3 +62,8 @@ TEST_CASE("corrupt responses, settings and backups are read or refused, and leak
 TEST_CASE("the seeds pass the checks of the libFuzzer target") {
   replay_seeds(fuzz::bucket_target());
 }
+
+TEST_CASE("the name of an object may have the clock's earliest second") {
+  const std::string name = "snapshots/0000000000000009-4-16770921T001243.500000000Z-5-gap-0.db.zst";
+  CHECK(fuzz::check_bucket_input(static_cast<char>(BucketInput::name) + name));
+}

@@ -28,11 +28,13 @@ std::uint64_t leading_number(std::string_view text, int base) {
   return number;
 }
 
+// The start of the earliest second is outside the range of Clock::Wall.
 std::string exact_time(Clock::Wall time) {
-  const auto seconds = std::chrono::floor<std::chrono::seconds>(time);
-  return fmt::format("{:%Y%m%dT%H%M%S}.{:09}Z",
-                     fmt::gmtime(std::chrono::system_clock::to_time_t(seconds)),
-                     std::chrono::nanoseconds{time - seconds}.count());
+  constexpr std::chrono::seconds kOne{1};
+  const std::chrono::nanoseconds since_1970 = time.time_since_epoch();
+  const std::time_t seconds = std::chrono::floor<std::chrono::seconds>(since_1970).count();
+  return fmt::format("{:%Y%m%dT%H%M%S}.{:09}Z", fmt::gmtime(seconds),
+                     ((since_1970 % kOne + kOne) % kOne).count());
 }
 
 Clock::Wall parse_exact_time(std::string_view text) {

@@ -104,7 +104,7 @@ bool add_later_rows(const IndexFile& file, backend::Backend& backend) {
     rows.note_lease(row);
   };
   const RowNumber last = backend.last_row();
-  if (last < last_saved) return false;
+  if (last < last_saved || last < file.row || file.row < RowNumber{1}) return false;
   const bool is_valid = backend.load_rows(take, file.row).empty();
   return is_valid && fits && count == last.value() - file.row.value() + 1;
 }

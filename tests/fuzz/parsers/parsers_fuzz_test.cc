@@ -68,6 +68,13 @@ TEST_CASE("a saved index with an impossible history is refused") {
   }
 }
 
+TEST_CASE("a saved index is refused unless the backend has the row in its header") {
+  // The backend has rows 1 to 5, and the index only the first.
+  for (const std::string row : {"\6", "\x80\x80\x80\x80\x80\x80\x80\x80\x80\1"}) {
+    saved_index_target().check(("\1QUORIDX2" + row).append("\2\0\1\1a\0\0\2\1"sv));
+  }
+}
+
 TEST_CASE("a field of the wrong wire type does not empty a stored value") {
   protobuf_target().check("\x0a\x01k\x10\x01\x18\x01\x20\x01\x2a\x01v\x28\x00"sv);
 }

@@ -43,6 +43,12 @@ replica::Restored state() {
   return out;
 }
 
+// Making these takes ten times as long as making the rest of a member. They outlive static members.
+metrics::Metrics& shared_metrics() {
+  static auto* const metrics = new metrics::Metrics{metrics::Detail::basic};
+  return *metrics;
+}
+
 }  // namespace
 
 struct LoneMember::Parts {
@@ -87,7 +93,7 @@ struct LoneMember::Parts {
   replica::Replica replica{
       config(), {ports, ports, ports, ports, tokens, {}}, restored(), Rng{1}, clock, Log{}};
   auth::PasswordChecker passwords{{.bcrypt_cost = 4}, secrets, worker, loop};
-  metrics::Metrics metrics{metrics::Detail::basic};
+  metrics::Metrics& metrics = shared_metrics();
   v3::MethodTable methods{metrics.grpc};
   net::Limits limits;
   net::TimerWheel timers;

@@ -12,7 +12,7 @@ fuzz_targets = {
     'sources' : ['seeds/etcd_files.cc', '../boltfile/images.cc'],
   },
   'hostile' : {
-    'deps' : [v3_dep, grpc_wire_dep, message_dep, message_json_dep, proto_dep, v2_dep],
+    'deps' : [v3_dep, grpc_wire_dep, message_dep, message_json_dep, pack_dep, proto_dep, v2_dep],
     'sources' : ['hostile_input.cc', 'lone_member.cc', 'message_fuzz.cc', 'server_fuzz.cc'],
     'tests' : ['overload_test.cc'],
   },

@@ -131,6 +131,7 @@ std::vector<std::string> json_corpus() {
                      R"({"key":"a2V5","range_end":"eg==","limit":"12","sort_order":"DESCEND",)"
                      R"("value":"dg==","lease":"-1","prevKv":true,"revision":7,"physical":true})");
   }
+  corpus.push_back('\0' + std::string{R"({"k\u0065y":"\/w==","\ud83d\ude00\ud800\n":[1e3,null]})"});
   std::string txn;
   append_json(some_txn(), txn);
   for (std::size_t i = 0; i < all.size(); ++i) {

@@ -7,6 +7,7 @@
 #include "proto/rpc.pb.h"
 #include "tests/fuzz/lone_member.h"
 #include "tests/fuzz/seeds/http2.h"
+#include "tests/pack/streams.h"
 
 namespace quorate::fuzz {
 namespace {
@@ -244,6 +245,12 @@ std::vector<std::string> http2_corpus() {
     corpus.push_back(chunk + opening() + streams + broken);
     corpus.push_back(chunk + opening() + cut + frame(7, 0, 0, std::string(8, '\0')));
   }
+  std::string gzipped;
+  grpc::append_frame(gzipped, test::packed(test::Format::gzip, range().SerializeAsString()));
+  gzipped[0] = 1;  // the flag of a compressed message
+  corpus.push_back("\xfe" + opening() +
+                   frame(1, 4, 1, head(kv + "Range") + field("grpc-encoding", "gzip")) +
+                   frame(0, kEnd, 1, gzipped));
   return corpus;
 }
 

@@ -77,12 +77,12 @@ class FuzzedLog {
     }
   }
 
-  void check() {
+  bool check() {
     const bool dumps = dump();
     auto opened = open();
     if (!opened) {
       ENSURE(!dumps);
-      return;
+      return false;
     }
     ENSURE(dumps);
     const auto contents = std::move(opened->contents);
@@ -93,6 +93,7 @@ class FuzzedLog {
     opened = open();
     ENSURE(opened.has_value());
     ENSURE(opened->contents.entries.size() == contents.entries.size() + 1);
+    return true;
   }
 
  private:
@@ -144,8 +145,8 @@ std::string fuzz_input(FuzzInput kind, const std::vector<std::string>& chunks) {
   return input;
 }
 
-void check_fuzz_input(std::string_view input) {
-  FuzzedLog{input}.check();
+bool check_fuzz_input(std::string_view input) {
+  return FuzzedLog{input}.check();
 }
 
 }  // namespace quorate::wal

@@ -18,7 +18,8 @@ std::string fuzz_input(FuzzInput kind, const std::vector<std::string>& chunks);
 
 // Aborts if a property does not hold. A WAL that opens must open again with the same contents, can
 // be dumped, and keeps what is appended. A WAL that is refused cannot be dumped either.
-void check_fuzz_input(std::string_view input);
+// Returns true if the WAL opens.
+bool check_fuzz_input(std::string_view input);
 
 // The chunks of a short random workload: `count` segments, or its groups of records.
 std::vector<std::string> real_files(Rng rng, std::size_t count);

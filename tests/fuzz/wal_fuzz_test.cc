@@ -59,7 +59,8 @@ TEST_CASE("corrupt files of the log are read or refused, and never crash the rea
     auto chunks = kind == FuzzInput::raw ? logs[rng.below(logs.size())] : real_records(rng.fork());
     const auto mutations = rng.below(4);
     for (std::uint64_t m = 0; m < mutations; ++m) mutate(chunks[rng.below(chunks.size())], rng);
-    check_fuzz_input(fuzz_input(kind, chunks));
+    const bool opens = check_fuzz_input(fuzz_input(kind, chunks));
+    if (mutations == 0) REQUIRE(opens);
   }
 }
 

@@ -19,7 +19,7 @@ std::vector<std::string> real_files(Rng rng, std::size_t count) {
   SystemClock clock;
   Options options;
   options.dir = "/wal";
-  options.segment_bytes_first = options.segment_bytes_max = 8 * 1024;
+  options.segment_bytes_first = options.segment_bytes_max = 8192;
   const auto wal =
       Wal::create({.disk = disk, .executor = executor, .clock = clock, .worker = &executor},
                   options, {ClusterId{1}, MemberId{2}});
@@ -55,7 +55,7 @@ std::vector<std::string> real_records(Rng rng) {
 namespace quorate::fuzz {
 
 Target wal_target() {
-  Target target{wal::check_fuzz_input, {}};
+  Target target{[](std::string_view input) { wal::check_fuzz_input(input); }, {}};
   Rng rng{1};
   for (int i = 0; i < 10; ++i) {
     target.seeds.push_back(fuzz_input(wal::FuzzInput::raw, wal::real_files(rng.fork(), 2)));

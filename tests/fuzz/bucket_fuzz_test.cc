@@ -43,7 +43,7 @@ std::uint64_t number_in(const char* name, std::uint64_t otherwise) {
 }  // namespace
 
 TEST_CASE("corrupt responses, settings and backups are read or refused, and leak no secret") {
-  const std::uint64_t rounds = number_in("QUORATE_FUZZ_ROUNDS", 7000);
+  const std::uint64_t rounds = number_in("QUORATE_FUZZ_ROUNDS", 12000);
   const std::uint64_t seed = first_seed();
   MESSAGE("replay with: QUORATE_SEED=" << seed << " QUORATE_FUZZ_ROUNDS=" << rounds
                                        << " bucket_fuzz_test");
@@ -61,4 +61,9 @@ TEST_CASE("corrupt responses, settings and backups are read or refused, and leak
 
 TEST_CASE("the seeds pass the checks of the libFuzzer target") {
   replay_seeds(fuzz::bucket_target());
+}
+
+TEST_CASE("the name of an object may have the clock's earliest second") {
+  const std::string name = "snapshots/0000000000000009-4-16770921T001243.500000000Z-5-gap-0.db.zst";
+  CHECK(fuzz::check_bucket_input(static_cast<char>(BucketInput::name) + name));
 }

@@ -52,14 +52,15 @@ TEST_CASE("corrupt files of the log are read or refused, and never crash the rea
                                     << " wal_fuzz_test");
   Rng rng{seed};
   std::vector<std::vector<std::string>> logs;
-  for (int i = 0; i < 20; ++i) logs.push_back(real_files(rng.fork()));
+  for (int i = 0; i < 20; ++i) logs.push_back(real_files(rng.fork(), 3));
   for (int i = 0; i < rounds; ++i) {
     CAPTURE(i);
     const auto kind = rng.chance(1, 2) ? FuzzInput::raw : FuzzInput::crafted;
     auto chunks = kind == FuzzInput::raw ? logs[rng.below(logs.size())] : real_records(rng.fork());
     const auto mutations = rng.below(4);
     for (std::uint64_t m = 0; m < mutations; ++m) mutate(chunks[rng.below(chunks.size())], rng);
-    check_fuzz_input(fuzz_input(kind, chunks));
+    const bool opens = check_fuzz_input(fuzz_input(kind, chunks));
+    if (mutations == 0) REQUIRE(opens);
   }
 }
 

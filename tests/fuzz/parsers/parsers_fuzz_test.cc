@@ -63,8 +63,15 @@ TEST_CASE("a saved index with an impossible history is refused") {
   for (const auto input : {"\1\0\1k\2\1\1\1\3\1\3"sv,  // deleted twice in a row
                            "\1\0\1k\1\1\0\1\2"sv,      // version 0
                            "\1\0\1k\1\2\1\1\2"sv}) {   // created after its last change
-    saved_index_target().check(input);
+    saved_index_target().check('\0' + std::string{input});
     CHECK_FALSE(mvcc::KeyIndex::load(input).has_value());
+  }
+}
+
+TEST_CASE("a saved index is refused unless the backend has the row in its header") {
+  // The backend has rows 1 to 5, and the index only the first.
+  for (const std::string row : {"\6", "\x80\x80\x80\x80\x80\x80\x80\x80\x80\1"}) {
+    saved_index_target().check(("\1QUORIDX2" + row).append("\2\0\1\1a\0\0\2\1"sv));
   }
 }
 

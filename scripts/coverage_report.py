@@ -21,8 +21,8 @@ def row(name: str, files: list[dict[str, int]]) -> str:
 def main(built: Path) -> None:
     # An object file is in FOLDER/TARGET.p. Headers of other folders would have only partial counts.
     folders = sorted({f"{notes.parents[1].relative_to(built)}/" for notes in built.rglob("*.gcno")})
-    if not folders:
-        print("no coverage: these tests use none of the measured folders")
+    if not any(built.rglob("*.gcda")):
+        print("no coverage report: no code of the measured folders has run")
         return
     report = built / "report"
     report.mkdir(exist_ok=True)

@@ -3,10 +3,19 @@
 import asyncio
 import contextlib
 import functools
+import select
 import socket
 import threading
 
 from support.member import MEGABYTE
+
+
+def tunnel(near, far):
+    """Copies between two sockets until one of them closes."""
+    other = {near: far, far: near}
+    with contextlib.suppress(OSError):
+        while chunk := (ready := select.select(list(other), [], [])[0][0]).recv(MEGABYTE):
+            other[ready].sendall(chunk)
 
 
 class Relay:

@@ -10,7 +10,6 @@ import http.server
 import json
 import os
 import pathlib
-import select
 import socket
 import ssl
 import sys
@@ -21,6 +20,7 @@ from support import certificates, own_names
 from support.cases.bucket_case import BucketCase, main, revision_of
 from support.encoding import b64
 from support.object_store import KEY_ID, KIND, KMS_KEY, SECRET
+from support.relay import tunnel
 from support.waiting import wait_for
 
 WARNING = "failed to remove old backups"
@@ -82,9 +82,7 @@ class ForwardProxy(Handler):
         port = int(self.path.split(":")[1])
         with socket.create_connection(("127.0.0.1", port)) as far, contextlib.suppress(OSError):
             self.respond(200)
-            other = {far: self.connection, self.connection: far}
-            while chunk := (ready := select.select(list(other), [], [])[0][0]).recv(65536):
-                other[ready].sendall(chunk)
+            tunnel(self.connection, far)
 
     def forward(self):
         body = self.body()

@@ -23,6 +23,7 @@ from support.encoding import b64
 from support.etcd import ETCD, etcd_version
 from support.namespaces import can_unshare, unshare
 from support.ports import free_port
+from support.relay import tunnel
 from support.waiting import WAIT_SECONDS, wait_for
 
 WAITING = "waiting for peers from discovery service"
@@ -285,15 +286,9 @@ class Proxy(http.server.BaseHTTPRequestHandler):
             return self.send_error(407)
         self.server.seen.append(self.requestline)
         with socket.create_connection(("127.0.0.1", self.server.service)) as service:
-            other = {service: self.connection, self.connection: service}
             service.sendall(to_service)
             self.connection.sendall(to_client)
-            with contextlib.suppress(OSError):
-                while True:
-                    source = select.select(list(other), [], [])[0][0]
-                    if not (chunk := source.recv(65536)):
-                        break
-                    other[source].sendall(chunk)
+            tunnel(self.connection, service)
         return None
 
     def log_message(self, *_):

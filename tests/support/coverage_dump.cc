@@ -1,13 +1,12 @@
 // Part of the server in a coverage build. gcov writes its counters in exit(), but tests kill their
 // servers. So a second process shares the server's memory, and writes them once the server is gone.
+#include <array>
+#include <csignal>
+#include <cstdlib>
 #include <fcntl.h>
 #include <sched.h>
 #include <sys/syscall.h>
 #include <unistd.h>
-
-#include <array>
-#include <csignal>
-#include <cstdlib>
 
 extern "C" void dump_counters() __asm__("__gcov_dump");  // does nothing after exit()
 

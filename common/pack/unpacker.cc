@@ -6,6 +6,12 @@
 namespace quorate::pack {
 namespace {
 
+// Text may begin with "BZh" too. After the block size comes the magic of a block, or of the end.
+bool is_bzip2(std::string_view begin) {
+  if (!begin.starts_with("BZh") || begin.size() < 10) return false;
+  return begin.substr(4, 6) == "1AY&SY" || begin.substr(4, 6) == "\x17\x72\x45\x38\x50\x90";
+}
+
 // The name of the program that unpacks the stream; empty if it is not packed.
 std::string format_of(std::string_view begin) {
   if (begin.starts_with("\x1f\x8b")) return "gzip";
@@ -13,7 +19,7 @@ std::string format_of(std::string_view begin) {
   if (begin.starts_with("\x50\x2a\x4d\x18")) return "zstd";  // a skippable frame, from pzstd
   if (begin.starts_with("\xfd\x37\x7a\x58")) return "xz";
   if (begin.starts_with("\x04\x22\x4d\x18")) return "lz4";
-  if (begin.starts_with("BZh")) return "bzip2";
+  if (is_bzip2(begin)) return "bzip2";
   if (begin.starts_with("PK\x03\x04")) return "zip";
   if (begin.starts_with(kAgeMagic)) return "age";
   if (begin.starts_with("-----BEGIN AGE")) return "armor";

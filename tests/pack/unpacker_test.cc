@@ -22,6 +22,13 @@ std::string noise(std::size_t size) {
 
 }  // namespace
 
+TEST_CASE("bzip2 is told from text that begins like it") {
+  CHECK(pack::is_packed("BZh91AY&SY"));                    // echo a | bzip2
+  CHECK(pack::is_packed("BZh9\x17\x72\x45\x38\x50\x90"));  // bzip2 </dev/null
+  CHECK_FALSE(pack::is_packed("BZh9=a longer value"));
+  CHECK_FALSE(pack::is_packed("BZh"));
+}
+
 TEST_CASE("each format returns its input, at the edges of chunks and buffers too") {
   for (const std::size_t size : {0, 1, 65'535, 65'536, 65'537, 131'072, 262'144, 524'289}) {
     for (const std::string& plain : {noise(size), std::string(size, 'x')}) {

@@ -57,6 +57,10 @@ void check_export(const transfer::Entry& entry, Format format) {
   transfer::EntryWriter writer{format, 0};
   std::string text;
   if (entry.key.empty() || !writer.append(entry.key, entry.value, entry.ttl_seconds, text)) return;
+  // These signatures of bzip2 and age are text, so `import` cannot tell them from a first key.
+  for (const char* signature : {"1AY&SY", "age-encryption", "-----BEGIN"}) {
+    if (entry.key.find(signature) != std::string::npos) return;
+  }
   const auto again = imported(text.append(writer.ending()), format, Nesting::refused);
   ENSURE(again.size() == 1);
   ENSURE(again[0].key == entry.key);
@@ -85,7 +89,7 @@ Target import_target() {
       {json_files,
        yaml_files,
        {"! remark\n[db]\n#---\na\\ b : \\ud83d\\ude00\\\r\n  c\\t\n", {"\xff\xfex\0=\0y\0", 8}},
-       {"export A=1 B='2 3' # remark\nC=\"${A}\\n\\\"\nx\"\n", "A: b c;\n"},
+       {"export A=1 B='2 3' # remark\nC=\"${A}\\n\\\"\nx\"\n", "A: b c;\n", " BZh=is not bzip2\n"},
        json_files,
        yaml_files});
   Target target{check_import, {}};

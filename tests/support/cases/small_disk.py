@@ -25,11 +25,25 @@ def await_reserve(member):
              lambda: os.path.exists(reserve) and os.path.getsize(reserve) == MEGABYTE)
 
 
+@contextlib.contextmanager
+def until_full():
+    try:
+        yield
+    except OSError as error:
+        if error.errno != errno.ENOSPC:
+            raise
+
+
 def take_space(member, leave):
-    """Another program takes all but `leave` bytes of the member's disk."""
-    with open(os.path.join(member.directory, "others"), "ab") as file:
-        if (excess := shutil.disk_usage(member.directory).free - leave) > 0:
-            os.posix_fallocate(file.fileno(), file.tell(), excess)
+    """Another program takes all but `leave` bytes of the member's disk. It measures again if the
+    member has taken some of that space meanwhile."""
+    def attempt():
+        with open(os.path.join(member.directory, "others"), "ab") as file, until_full():
+            if (excess := shutil.disk_usage(member.directory).free - leave) > 0:
+                os.posix_fallocate(file.fileno(), file.tell(), excess)
+            return True
+        return False
+    wait_for("another program takes the space", attempt)
 
 
 def fill(member):
@@ -38,12 +52,9 @@ def fill(member):
     with open(os.path.join(member.directory, "others"), "ab", buffering=0) as file:
         for _ in range(3):
             subprocess.run(["sync", "--file-system", member.directory], check=True)
-            try:
+            with until_full():
                 while file.write(b"x" * 4096):
                     pass
-            except OSError as error:
-                if error.errno != errno.ENOSPC:
-                    raise
 
 
 def give_space_back(member):

@@ -22,10 +22,6 @@ void HistoryRead::start() {
   schedule();
 }
 
-void HistoryRead::resume() {
-  schedule();
-}
-
 void HistoryRead::schedule() {
   context_.tasks.later([self = shared_from_this()] { self->next(); });
 }
@@ -75,7 +71,6 @@ void HistoryRead::fail(const Error& error) {
 void HistoryRead::deliver(std::span<const mvcc::RowPtr> rows) {
   const auto wants = rows.empty() ? HistoryConsumer::Wants::more : consumer_->on_rows(rows);
   if (wants == HistoryConsumer::Wants::more) return schedule();
-  if (wants == HistoryConsumer::Wants::pause) return;
   pin_ = {};
   consumer_ = nullptr;
 }

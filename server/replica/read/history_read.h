@@ -15,7 +15,7 @@ namespace quorate::replica {
 class HistoryConsumer {
  public:
   virtual ~HistoryConsumer() = default;
-  enum class Wants : std::uint8_t { more, pause, nothing };
+  enum class Wants : std::uint8_t { more, nothing };
   virtual Wants on_rows(std::span<const mvcc::RowPtr> rows) = 0;
   virtual void on_end() = 0;  // not called after `nothing`
   virtual void on_failed(const Error& error) = 0;
@@ -32,7 +32,6 @@ class HistoryRead : public std::enable_shared_from_this<HistoryRead> {
   HistoryRead(const ReadContext& context, RowNumber after, HistoryConsumer& consumer);
 
   void start();
-  void resume();  // after `pause`
   void cancel() { consumer_ = nullptr; }
 
  private:

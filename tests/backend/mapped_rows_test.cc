@@ -307,6 +307,24 @@ TEST_CASE("a map knows its pages in memory, and survives a file that is cut off"
   CHECK(!residency.has(map, 0, 1, now + std::chrono::seconds{1}));
 }
 
+TEST_CASE("the kernel is asked about each page, unless its region is read often") {
+  for (const int reads : {1, 1000}) {
+    CAPTURE(reads);
+    const TempDir dir;
+    const Descriptor file = Descriptor::open(dir.file("file"), O_RDWR | O_CREAT);
+    REQUIRE(write_all_at(file.get(), 0, "x"));
+    const MappedFile map{file.get(), std::size_t{64} << 20};
+    Residency residency;
+    const Residency::Second now{};
+    for (int i = 0; i < reads; ++i) REQUIRE(residency.has(map, 0, 1, now));
+    REQUIRE(::ftruncate(file.get(), 0) == 0);
+    CHECK(residency.has(map, 0, 1, now) == (reads > 1));
+    for (int i = 0; i < reads; ++i) {
+      REQUIRE(!residency.has(map, 0, 1, now + std::chrono::seconds{1}));
+    }
+  }
+}
+
 TEST_CASE("a page that is not in memory is not touched, and costs only its own rows") {
   TreeFixture f;
   const auto all = f.find([](std::size_t, std::size_t) { return true; });

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <sys/mman.h>
 #include <unistd.h>
+#include <utility>
 
 namespace quorate::backend {
 namespace {
@@ -31,11 +32,9 @@ bool Residency::has(const MappedFile& map, std::size_t offset, std::size_t bytes
 bool Residency::has_page(const MappedFile& map, std::size_t page, Second now) {
   Region& region = regions_[page / kRegionPages];
   const std::size_t bit = page % kRegionPages;
-  if (region.checked != now) {
-    check_region(map, page / kRegionPages, now);
-    return region.resident[bit];
-  }
-  if (region.resident[bit] && !region.is_shrinking) return true;
+  if (std::exchange(region.second, now) != now) region.lookups = 0;
+  if (++region.lookups == kRegionCost) check_region(map, page / kRegionPages);
+  if (region.lookups >= kRegionCost && region.resident[bit] && !region.is_shrinking) return true;
   unsigned char state = 0;
   const bool is_there =
       ask_kernel(map.bytes().substr(page << page_shift_, 1), &state) && (state & 1) != 0;
@@ -43,7 +42,7 @@ bool Residency::has_page(const MappedFile& map, std::size_t page, Second now) {
   return is_there;
 }
 
-void Residency::check_region(const MappedFile& map, std::size_t number, Second now) {
+void Residency::check_region(const MappedFile& map, std::size_t number) {
   const std::size_t region_bytes = kRegionPages << page_shift_;
   std::array<unsigned char, kRegionPages> states{};
   if (!ask_kernel(map.bytes().substr(number * region_bytes, region_bytes), states.data())) {
@@ -52,7 +51,8 @@ void Residency::check_region(const MappedFile& map, std::size_t number, Second n
   std::bitset<kRegionPages> resident;
   for (std::size_t i = 0; i < kRegionPages; ++i) resident[i] = (states[i] & 1) != 0;
   Region& region = regions_[number];
-  region = {now, (region.resident & ~resident).any(), resident};
+  region.is_shrinking = (region.resident & ~resident).any();
+  region.resident = resident;
 }
 
 }  // namespace quorate::backend

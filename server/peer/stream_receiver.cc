@@ -113,6 +113,7 @@ void StreamReceiver::look_for_life() {
 }
 
 void StreamReceiver::ended(const Error& why) {
+  const bool is_unknown_sender = refusal_ && why.code == Code::not_found;
   call_.reset();
   refusal_.reset();
   const std::chrono::nanoseconds interval = context_.options.redial_interval;
@@ -129,7 +130,11 @@ void StreamReceiver::ended(const Error& why) {
     addresses_.dialed(client_, is_refusal(why));
     addresses_.failed(client_);
   }
-  status_.failed("dial " + to_hex(peer_) + " on " + std::string{name_of(kind_)}, why);
+  // A new member knows no sender until it has its snapshot, but it accepts posts. So its refusal
+  // does not make it inactive.
+  if (!is_unknown_sender || !status_.active_since()) {
+    status_.failed("dial " + to_hex(peer_) + " on " + std::string{name_of(kind_)}, why);
+  }
   timer_.set(pause_, [this] { dial(); });
   // A failed handshake costs both members far more CPU time than a refused connection.
   const auto longest =

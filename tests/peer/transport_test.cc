@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <optional>
 #include <set>
 
 #include <doctest/doctest.h>
@@ -375,6 +376,37 @@ TEST_CASE("a member that refuses the streams is asked again on the same connecti
   REQUIRE(loop.run_until([&] { return b.requests >= 100; }));
   const auto seconds = (std::chrono::steady_clock::now() - begun) / 1s;
   CHECK(std::ssize(b.connections) < 10 + 3 * seconds);
+}
+
+TEST_CASE("a new member that takes posts but no streams stays active until it stops") {
+  struct NewMember final : net::Application {
+    net::ResponderPtr open(const net::RequestHead& head, net::ExchangePtr exchange) override {
+      const bool is_post = head.method == "POST";
+      refusals += is_post ? 0 : 1;
+      return http::open_handler(std::move(exchange), is_post ? 204 : 404, {}, "",
+                                {"x-etcd-cluster-id", "c1"});
+    }
+    int refusals = 0;
+  } b;
+  LocalLoop loop;
+  const Town town{{0xa, 0xb}};
+  std::optional<LocalPort> port{std::in_place, loop, b, net::Accepts{}, town.ports.at(kB)};
+  peer::Options options;
+  options.redial_interval = 5ms;
+  PeerHost a{loop, town, kA, options};
+  const auto is_active = [&] { return a.transport.peers().front().active_since.has_value(); };
+  const auto await_refusals = [&] {
+    b.refusals = 0;
+    REQUIRE(loop.run_until([&] { return b.refusals >= 10; }));
+  };
+  await_refusals();
+  CHECK(!is_active());
+  a.send(heartbeat(kB, 1));
+  REQUIRE(loop.run_until(is_active));
+  await_refusals();
+  CHECK(is_active());
+  port.reset();
+  CHECK(loop.run_until([&] { return !is_active(); }));
 }
 
 // Each new connection looks the name up again.

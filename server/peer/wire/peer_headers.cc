@@ -69,7 +69,9 @@ Error refusal_of(const Identity& me, const http::ResponseHead& head) {
   if (head.status == kRemovedSender.status) {
     return {Code::failed_precondition, "the member has been permanently removed from the cluster"};
   }
-  return {Code::unavailable, "unexpected HTTP status " + std::to_string(head.status)};
+  const bool is_unknown = !cluster.empty() && head.status == kUnknownSender.status;
+  return {is_unknown ? Code::not_found : Code::unavailable,
+          "unexpected HTTP status " + std::to_string(head.status)};
 }
 
 std::string_view name_of(StreamKind kind) {

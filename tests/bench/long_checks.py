@@ -2,16 +2,17 @@
 
 from dataclasses import dataclass, field
 
-GROWTH_MAX = 1.1  # of a peak, from the third quarter of the run to the last
+GROWTH_MAX = 1.1  # of the highest line, from the third quarter of the run to the last
 DELAY_SECONDS_MAX = 0.05
 
 
 @dataclass(frozen=True)
 class Period:
-    """One line of the output. The sizes are peaks in bytes, by the member's name."""
+    """One line of the output. The sizes are in bytes, by the member's name."""
 
+    # Means. A peak only tells whether a list, a slow read and a backlog happened to coincide.
     memory: dict[str, int]
-    files: dict[str, int]
+    files: dict[str, int]  # peaks
     p99: float       # of the node leases, in seconds
     disk_p99: float  # of a write and sync beside the members
     stall: float     # the longest of the machine itself
@@ -32,12 +33,12 @@ class Record:
 Check = tuple[bool, str]
 
 
-def levels_off(what: str, peaks: list[dict[str, int]]) -> Check:
-    quarter = len(peaks) // 4
+def levels_off(what: str, sizes: list[dict[str, int]]) -> Check:
+    quarter = len(sizes) // 4
     if quarter == 0:
         return False, f"{what} levels off: the run was too short to tell"
-    third, last = ({name: max(each.get(name, 0) for each in part) for name in peaks[-1]}
-                   for part in (peaks[-2 * quarter:-quarter], peaks[-quarter:]))
+    third, last = ({name: max(each.get(name, 0) for each in part) for name in sizes[-1]}
+                   for part in (sizes[-2 * quarter:-quarter], sizes[-quarter:]))
     name = max(last, key=lambda each: last[each] / max(third[each], 1))
     return (last[name] <= GROWTH_MAX * third[name],
             f"{what} levels off: member {name} grew most, from {third[name] / 1e6:,.0f} MB in the "

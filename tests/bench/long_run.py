@@ -23,6 +23,7 @@ from pathlib import Path
 from typing import Any
 
 from long_checks import Period, Record, checks_of
+from machine import IdleShare
 from pod_rows import FIXED_RATE, USUAL, Pods
 from scenario import Bench, Effort, Outcome
 from servers import PROBE, TIMEOUT, Cluster, Contender, Failure, Member, wait_for
@@ -30,8 +31,8 @@ from servers import PROBE, TIMEOUT, Cluster, Contender, Failure, Member, wait_fo
 LEASE_SECONDS = 5
 SYNC_SECONDS = 0.02  # between two probes of the disk
 SLOW_PODS = 2000     # the slow client asks for these in one response, and reads 1 MB a second
-HEAD = ("minute  updates/s  p99 ms  max ms  disk p99 ms  machine stall ms  memory MB  files MB  "
-        "ended meanwhile")
+HEAD = ("minute  updates/s  p99 ms  max ms  disk p99 ms  machine stall ms  CPU idle  memory MB  "
+        "peak MB  files MB  ended meanwhile")
 
 
 def parse_options() -> argparse.Namespace:
@@ -68,12 +69,13 @@ class LongRun:
         self.leader = bench.cluster.leader()
         follower, self.leaving = (each for each in bench.cluster.members if each is not self.leader)
         self.serving = [self.leader, follower]  # the clients use only these members
+        self.idle = IdleShare()
         self.is_over = threading.Event()
         self.lock = threading.Lock()  # for the cluster's members, and for the fields below
         self.clients: list[subprocess.Popen[str]] = []
         self.news: list[str] = []
         self.syncs: list[float] = []
-        self.memory: dict[str, int] = {}
+        self.memory: dict[str, list[int]] = {}
         self.files: dict[str, int] = {}
 
     def run(self, rate: int) -> None:
@@ -152,16 +154,18 @@ class LongRun:
     def print_period(self, minute: float, rate: float, got: Outcome) -> None:
         with self.lock:
             syncs, news = sorted(self.syncs) or [0], self.news
-            period = Period(self.memory, self.files, got["p99"], syncs[len(syncs) * 99 // 100],
-                            got["stall"])
+            peak = max(map(max, self.memory.values()), default=0)
+            period = Period({name: sum(each) // len(each) for name, each in self.memory.items()},
+                            self.files, got["p99"], syncs[len(syncs) * 99 // 100], got["stall"])
             self.syncs, self.news, self.memory, self.files = [], [], {}, {}
         self.record.periods.append(period)
         memory, files = (max(each.values(), default=0) / 1e6
                          for each in (period.memory, period.files))
         news += [f"{got[name]:.0f} {name} so far" for name in ("failed", "missed") if got[name]]
         print(f"{minute:6.1f}  {rate:9.0f}  {period.p99 * 1e3:6.1f}  {got['max'] * 1e3:6.0f}  "
-              f"{period.disk_p99 * 1e3:11.1f}  {period.stall * 1e3:16.0f}  {memory:9,.0f}  "
-              f"{files:8,.0f}  {', '.join(news)}", flush=True)
+              f"{period.disk_p99 * 1e3:11.1f}  {period.stall * 1e3:16.0f}  "
+              f"{self.idle.take():8.0%}  {memory:9,.0f}  {peak / 1e6:7,.0f}  {files:8,.0f}  "
+              f"{', '.join(news)}", flush=True)
 
     # ---- Jobs
 
@@ -186,8 +190,8 @@ class LongRun:
                 with self.lock:
                     if member in self.bench.cluster.members:
                         member.check_alive()
-                        for peaks, now in ((self.memory, member.memory()), (self.files, files)):
-                            peaks[member.name] = max(peaks.get(member.name, 0), now)
+                        self.memory.setdefault(member.name, []).append(member.memory())
+                        self.files[member.name] = max(self.files.get(member.name, 0), files)
 
     def compact(self) -> None:
         """Like Kubernetes, it compacts up to the revision that it saw one interval earlier."""

@@ -34,6 +34,23 @@ def hardware(directory: Path) -> str:
             f"{number(sync_seconds(directory) * 1e3)} ms")
 
 
+def cpu_ticks() -> list[int]:
+    """Of all CPUs: user, nice, system, idle, iowait, irq, softirq and steal."""
+    return [int(each) for each in Path("/proc/stat").read_text(encoding="ascii").split()[1:9]]
+
+
+class IdleShare:
+    """The share of the CPU time that nobody wanted, since the last take()."""
+
+    def __init__(self) -> None:
+        self._before = cpu_ticks()
+
+    def take(self) -> float:
+        before, self._before = self._before, cpu_ticks()
+        ticks = [new - old for old, new in zip(before, self._before)]
+        return (ticks[3] + ticks[4]) / max(1, sum(ticks))
+
+
 class OthersShare:
     """Counts from its construction. Call read() when all child processes have been waited for."""
 
@@ -42,8 +59,7 @@ class OthersShare:
 
     @staticmethod
     def _others_seconds() -> float:
-        ticks = Path("/proc/stat").read_text(encoding="ascii").split()[1:4]  # user, nice, system
-        return sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK") - sum(os.times()[:4])
+        return sum(cpu_ticks()[:3]) / os.sysconf("SC_CLK_TCK") - sum(os.times()[:4])
 
     def read(self) -> float:
         capacity = (time.monotonic() - self._begun) * (os.cpu_count() or 1)

@@ -9,6 +9,7 @@ COMMIT = "3d697949"
 #     ("tests", "ctl_status Status.test_json"): "the field gave a wrong result",
 # An entry that no longer differs fails the check. Reworded texts belong in docs/upgrade.md instead.
 ACCEPTED: dict[tuple[str, str], str] = {
+    ("examples", "docs/commands.md line 112"): "the example prints the release's version",
     ("tests", "ctl_compare_maintenance"): "`snapshot save` refused several endpoints",
     ("tests", "ctl_compare_members"): "`snapshot save` refused several endpoints",
     ("tests", "ctl_lock Locks.test_terminate_passes_on_the_status_and_ends_leftovers"):

@@ -20,6 +20,10 @@ GROWTH_MAX = 0.05
 KEYS = 100
 VALUE = b"v" * 100
 GRPC = "application/grpc"
+# Ticks start backend transactions. With the longest tick, their number depends on the load, and
+# hardly on the machine's speed.
+FLAGS = ("--enable-v2", "--client-threads=0", "--heartbeat-interval=10000",
+         "--election-timeout=50000")
 
 
 @dataclass(frozen=True)
@@ -39,7 +43,6 @@ def _grpc(method: str, count: int, *fields: bytes) -> Load:
                 struct.pack(">BI", 0, len(message)) + message)
 
 
-# Reads come first, so that no backend write of an earlier load counts for them.
 LOADS = {
     "read": _grpc("Range", 6000, b"k/7"),
     f"list of {KEYS} keys": _grpc("Range", 900, b"k/", b"k0"),
@@ -62,6 +65,8 @@ def _send(server: Server, load: Load, directory: Path) -> None:
     report = subprocess.check_output([*command, server.url + load.path], text=True)
     if f"status codes: {load.count} 2xx" not in report:
         raise CannotRun(f"requests for {load.path} have failed: {report}")
+    # This call waits for the backend, so that the load's last transaction counts too.
+    server.ask("inspect/usage", {"prefix": b64("absent/")})
 
 
 def _count(program: str, directory: Path) -> dict[str, float]:
@@ -70,7 +75,7 @@ def _count(program: str, directory: Path) -> dict[str, float]:
                        capture_output=True, check=True)
 
     counts = {}
-    with Server(program, directory, "a", "--enable-v2", "--client-threads=0") as server:
+    with Server(program, directory, "a", *FLAGS) as server:
         server.start(through=("valgrind", "--tool=callgrind", "--instr-atstart=no",
                               "--fair-sched=yes", "--vgdb-poll=500",
                               f"--callgrind-out-file={directory}/counts"))

@@ -131,11 +131,11 @@ Status SegmentPreallocator::recycle(const std::filesystem::path& segment, std::u
   const auto slot = free_slot();
   if (slot && bytes >= bytes_wanted && bytes < 2 * bytes_wanted) {
     const PreallocatedFile preallocated{.slot = *slot, .bytes = bytes};
-    if (auto renamed = disk_.rename(segment, path(preallocated)); !renamed) return renamed;
-    ready_.push_back(preallocated);
-  } else if (auto removed = disk_.remove(segment); !removed) {
-    return removed;
+    const Status renamed = disk_.rename(segment, path(preallocated));
+    if (renamed) ready_.push_back(preallocated);
+    if (!is_disk_full(renamed)) return renamed ? disk_.sync_dir(dir_) : renamed;
   }
+  if (auto removed = disk_.remove(segment); !removed) return removed;
   return disk_.sync_dir(dir_);
 }
 

@@ -17,6 +17,11 @@
 
 namespace quorate::wal {
 
+// A full XFS refuses even a rename. It still removes files.
+[[nodiscard]] inline bool is_disk_full(const Status& status) {
+  return !status && status.error().code == Code::resource_exhausted;
+}
+
 // Thread: wal thread. A crash at any point is safe: a preallocated file's content is ignored, and a
 // file that is too small is removed.
 class SegmentPreallocator {
@@ -42,8 +47,8 @@ class SegmentPreallocator {
   Result<bool> prepare(std::uint64_t bytes);
 
   // Turns a segment of size `bytes` into a preallocated file. Removes it instead if it is smaller
-  // than `bytes_wanted`, at least twice as large, or if there are enough preallocated files.
-  // Durable when this returns.
+  // than `bytes_wanted`, at least twice as large, if there are enough preallocated files, or if the
+  // disk is full. Durable when this returns.
   Status recycle(const std::filesystem::path& segment, std::uint64_t bytes,
                  std::uint64_t bytes_wanted);
 

@@ -158,7 +158,8 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     batches.reserve(group.size());
     for (const auto& unit : group) batches.push_back(&unit->batch);
     if (const auto space = writer->make_space(batches); !space) {
-      if (space.error().code != Code::resource_exhausted) return fail(space.error());
+      if (!is_disk_full(space)) return fail(space.error());
+      disk_bytes = writer->disk_bytes();
       return put_back(std::move(group), space.error());
     }
     if (std::exchange(is_out_of_space, false)) around.log.info("the WAL has disk space again");

@@ -105,7 +105,7 @@ class Wal {
   void release(Index index);
 
   // Entries after this index stay readable when they are released, until the WAL is closed.
-  // Nothing: none does.
+  // Nothing: none does. A full disk may drop them sooner; fetch() then fails.
   void keep_after(std::optional<Index> index);
   // Reads on a thread of its own. `done` runs on the main thread. Requires: the entries are
   // durable.

@@ -70,28 +70,29 @@ std::uint64_t Writer::next_segment_bytes() const {
 // A preallocated file becomes a segment when it is renamed, which happens after its head is
 // durable. So after a crash the file is either still a preallocated file or a segment without
 // entries.
-Status Writer::begin_segment(std::uint64_t bytes, std::uint64_t bytes_needed) {
+Status Writer::begin_segment(std::uint64_t bytes) {
   const std::uint32_t sequence = segments_.empty() ? 1 : segments_.back().sequence + 1;
   ENSURE(sequence != 0);
   auto preallocated = preallocator_.take(bytes);
-  // A nearly full disk may still have space for a small segment.
-  if (!preallocated && preallocated.error().code == Code::resource_exhausted &&
-      bytes_needed < bytes) {
-    preallocated = preallocator_.take(bytes_needed);
-  }
   if (!preallocated) return preallocated.error();
 
   builder_.begin({});
   encode(Head{.chain = chain_, .identity = identity_, .end = end_}, builder_);
   const auto chain = builder_.seal(sequence, 0);
   ENSURE(builder_.sectors() == 1);
-  if (auto written = preallocated->file->write(0, builder_.pages()); !written) return written;
-  if (auto synced = preallocated->file->sync(); !synced) return synced;
   const auto path = options_.dir / segment_name(sequence);
-  if (auto renamed = disk_.rename(preallocated->path, path); !renamed) return renamed;
-  if (auto synced = disk_.sync_dir(options_.dir); !synced) return synced;
+  Status named = preallocated->file->write(0, builder_.pages());
+  if (named) named = preallocated->file->sync();
+  if (named) named = disk_.rename(preallocated->path, path);
+  if (is_disk_full(named)) {
+    if (auto removed = disk_.remove(preallocated->path); !removed) return removed;
+  }
+  if (!named) return named;
+  // The previous segment must take no more writes now, so even a full disk is fatal.
+  const auto fatal = [](const Error& error) { return Error{Code::unavailable, error.message}; };
+  if (auto synced = disk_.sync_dir(options_.dir); !synced) return fatal(synced.error());
   auto file = disk_.open(path, Disk::Access::read_write);  // so that errors show its new name
-  if (!file) return file.error();
+  if (!file) return fatal(file.error());
 
   segments_.push_back(
       {.sequence = sequence, .bytes = preallocated->bytes, .last_before = end_.last_index});
@@ -130,7 +131,10 @@ Status Writer::make_space(Batches batches) {
   if (growth_ticks_ > 0) is_growing_ = true;
   const auto needed =
       std::max(first_segment_bytes(), round_up(kSectorBytes + group_bytes(batches), kPageBytes));
-  return begin_segment(std::max(next_segment_bytes(), needed), needed);
+  if (next_segment_bytes() > needed) {
+    if (auto begun = begin_segment(next_segment_bytes()); !is_disk_full(begun)) return begun;
+  }
+  return begin_segment(needed);  // a nearly full disk may still have space for a small segment
 }
 
 Result<WriteStats> Writer::write(Batches batches) {
@@ -195,12 +199,19 @@ Status Writer::recycle_oldest() {
     return recycle(kept_name(oldest.sequence), oldest);
   }
   const Segment oldest = segments_.front();
-  segments_.pop_front();
-  const Index last = segments_.front().last_before;
-  if (!is_wanted(last)) return recycle(segment_name(oldest.sequence), oldest);
-  kept_.push_back({oldest, last});
+  const Index last = segments_[1].last_before;
+  if (!is_wanted(last)) {
+    segments_.pop_front();
+    return recycle(segment_name(oldest.sequence), oldest);
+  }
   const auto renamed = disk_.rename(options_.dir / segment_name(oldest.sequence),
                                     options_.dir / kept_name(oldest.sequence));
+  if (is_disk_full(renamed)) {
+    kept_after_.reset();  // the next calls free the space, and the follower gets a snapshot
+    return {};
+  }
+  segments_.pop_front();
+  kept_.push_back({oldest, last});
   return renamed ? disk_.sync_dir(options_.dir) : renamed;
 }
 
@@ -228,7 +239,8 @@ Status Writer::shrink() {
     if (!prepared) return {};  // the disk is full; nothing has changed, and the WAL goes on
     is_ready = *prepared;
   }
-  return begin_segment(bytes, bytes);
+  const Status begun = begin_segment(bytes);
+  return is_disk_full(begun) ? Status{} : begun;
 }
 
 bool Writer::wants_preallocation() const {

@@ -45,7 +45,7 @@ class Writer {
   Writer(Disk& disk, const Clock& clock, const Options& options, Start start);
 
   // Begins a new segment, durably. A new WAL needs this call first.
-  Status begin_segment() { return begin_segment(next_segment_bytes(), next_segment_bytes()); }
+  Status begin_segment() { return begin_segment(next_segment_bytes()); }
   using Batches = std::span<const raft::Persist* const>;
   // True if the newest segment has space for the batches as one group.
   [[nodiscard]] bool has_capacity(Batches batches) const;
@@ -62,7 +62,7 @@ class Writer {
   [[nodiscard]] std::uint32_t first_segment_with(Index index) const;
   [[nodiscard]] bool has_useless_segment() const;
   // Recycles or keeps the oldest segment, durably, so that a crash never leaves a gap between
-  // segments. Requires: has_useless_segment().
+  // segments. A full disk cancels keep_after() instead. Requires: has_useless_segment().
   Status recycle_oldest();
 
   // Call about once a second.
@@ -88,7 +88,8 @@ class Writer {
   [[nodiscard]] std::uint64_t disk_bytes() const;
 
  private:
-  Status begin_segment(std::uint64_t bytes, std::uint64_t bytes_needed);
+  // If the disk is full, the segments stay as they are.
+  Status begin_segment(std::uint64_t bytes);
   [[nodiscard]] std::uint64_t largest_segment_bytes() const;
   [[nodiscard]] std::uint64_t first_segment_bytes() const;
   [[nodiscard]] std::uint64_t quiet_segment_bytes() const;

@@ -133,6 +133,7 @@ Status FakeDisk::rename(const std::filesystem::path& from, const std::filesystem
   const auto target = to.string();
   if (auto begun = begin("rename " + source + " " + target); !begun) return begun;
   if (!entries_.contains(source)) return Error{Code::not_found, source};
+  if (!has_space_for_renames_) return Error{Code::resource_exhausted, "No space left on device"};
   // Capture the inode: the same file moves, even if a power cut loses earlier changes.
   change(from, [source, target, inode = entries_.at(source)](Entries& entries) {
     entries.erase(source);

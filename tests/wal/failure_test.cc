@@ -268,6 +268,51 @@ TEST_CASE("a disk with little space left gets a small segment") {
   CHECK(host.segments().back().bytes == 8 * 1024);
 }
 
+TEST_CASE("a disk without space for a rename does not stop the log") {
+  LogHost host;
+  host.options.segment_bytes_first = 8 * 1024;
+  host.options.segment_bytes_max = 64 * 1024;
+  auto wal = host.create();
+  std::uint64_t last = 0;
+  while (last < 100) host.append(*wal, large_batch(++last));
+  wal->keep_after(Index{0});
+  wal->release(Index{30});
+  host.run();
+  host.disk.set_space_for_renames(false);
+
+  SUBCASE("released segments are removed, even those that a follower needs") {
+    SUBCASE("recycled") {
+      wal->keep_after(std::nullopt);
+    }
+    SUBCASE("kept") {}
+    wal->release(Index{last});
+    host.run();
+    CHECK(host.disk.used() <= 2 * 64 * 1024);
+  }
+  SUBCASE("a large segment stays in use") {
+    wal->limit_segments(8 * 1024);
+    host.run();
+    CHECK(host.segments().back().bytes == 64 * 1024);
+    host.append(*wal, entries({entry(1, ++last, "fits")}));
+  }
+  SUBCASE("a write waits for its segment") {
+    wal->append(entries({entry(1, last + 1, std::string(60'000, 'f'))}),
+                [&](const WriteStats&) { ++last; });
+    host.run();
+    CHECK(last == 100);
+    CHECK(host.disk.used() == wal->disk_bytes());
+  }
+
+  REQUIRE(host.stopped == "");
+  host.disk.set_space_for_renames(true);
+  wal->tick();
+  host.run();
+  host.append(*wal, large_batch(++last));
+  wal.reset();
+  host.cut_power();
+  CHECK(indexes(host.open().contents).back() == last);
+}
+
 TEST_CASE("a limit on the segments frees large files, also while the log is busy") {
   LogHost host;
   host.options.segment_bytes_first = 8 * 1024;

@@ -248,7 +248,7 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
   // Recycles one segment at a time, so that groups can be written in between.
   void recycle_oldest() {
     recycle_is_posted = false;
-    if (is_closing || has_failed) return;
+    if (is_closing || has_failed || !writer->has_useless_segment()) return;
     if (auto recycled = writer->recycle_oldest(); !recycled) return fail(recycled.error());
     // Shrinking needs a little space. On a full disk, the backend soon takes what was just freed.
     if (writer->exceeds_limit()) return shrink();

@@ -64,6 +64,15 @@ TEST_CASE("released entries can be fetched until they are no longer kept") {
   CHECK(log.kept_files() == 0);
 }
 
+TEST_CASE("kept segments stay if they are needed again before they are recycled") {
+  KeepingLog log;
+  log.write(1, 1, 200);
+  log.release(190, Index{50});
+  log.wal->keep_after(std::nullopt);
+  log.release(190, Index{50});
+  CHECK(log.has(1, 51, 200));
+}
+
 TEST_CASE("a fetch passes over the entries that a later leader has overwritten") {
   KeepingLog log;
   log.write(1, 1, 60);

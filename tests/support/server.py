@@ -171,8 +171,13 @@ class Server:
 
     def ask(self, path, request):
         """Calls the JSON gateway. The connection stays open for the next call."""
-        self._connection.request("POST", f"/v3/{path}", json.dumps(request))
-        response = self._connection.getresponse()
+        try:
+            self._connection.request("POST", f"/v3/{path}", json.dumps(request))
+            response = self._connection.getresponse()
+        except (ConnectionResetError, BrokenPipeError) as error:
+            if os.path.exists(self.log_file):
+                error.add_note(f"{self.name} may have crashed; {self.log_tail()}")
+            raise
         body = response.read()
         if response.status != 200:
             raise Wrong(f"{path} gets {response.status} {body[:300]}")

@@ -182,14 +182,11 @@ class SizeCompactionTest(AccessCase):
     def test_v2_waits_too_and_raises_no_alarm(self):
         member = self.single(*BY_SIZE)
         update(self.anonymous(member), PER_QUOTA * 7 // 10)
-        body = "value=" + "v" * (6 * MEGABYTE)
-        must(member, "PUT", "/v2/keys/first", body)
-        flush(member)
-        must(member, "PUT", "/v2/keys/second", body)
-        flush(member)
+        for number in range(12):  # faster than the backend writes them
+            must(member, "PUT", f"/v2/keys/{number}", "value=" + "v" * MEGABYTE)
         connection = member.new_connection()
         self.addCleanup(connection.close)
-        connection.request("PUT", "/v2/keys/third", body,
+        connection.request("PUT", "/v2/keys/large", "value=" + "v" * (6 * MEGABYTE),
                            {"Content-Type": "application/x-www-form-urlencoded"})
         self.assertEqual(json.load(connection.getresponse())["errorCode"], 300)
         self.assertNotIn("alarms", overview(member))

@@ -1,6 +1,7 @@
 """Each acknowledged write has a line in the audit log of the member that took it, or a `lines_lost`
 line counts it. A server that was killed or had a full disk cannot count its last lines; then a
-later `start` line must admit the gap. The check also rotates the logs."""
+later `start` line must admit the gap. A removed member never starts again, so its log must lack
+the `stop` line instead. The check also rotates the logs."""
 
 import collections
 import json
@@ -56,7 +57,7 @@ class AuditCheck:
         self._last_write: dict[Life, float] = {}
         self._lines: set[tuple[str, Line]] = set()
         self._lost: collections.Counter[str] = collections.Counter()
-        # When this check first read the latest `start` that admits a gap, by member.
+        # When this check found the latest admission of a gap at an exit, by member.
         self._marked: dict[str, float] = {}
         self._last_operation: dict[str, str] = {}
         self._files: dict[tuple[str, int], BinaryIO] = {}  # by member and inode
@@ -110,6 +111,7 @@ class AuditCheck:
 
     def _read(self, machine: Machine) -> None:
         """Copies the new lines to the run's directory. Deletes a large log, as logrotate would."""
+        is_gone = not machine.is_in_service and machine.life and machine.life.ended
         path = machine.audit_log
         inode = path.stat().st_ino if path.exists() else None
         if inode and (machine.name, inode) not in self._files:
@@ -125,6 +127,8 @@ class AuditCheck:
                 self._files.pop((name, number)).close()
             elif inode and file.tell() > ROTATION_BYTES:
                 path.rename(path.with_suffix(".1"))
+        if is_gone and self._last_operation.get(machine.name) != "stop":
+            self._marked[machine.name] = time.monotonic()
 
     def _take(self, name: str, data: bytes) -> None:
         with (self._deployment.directory / f"{name}.audit").open("ab") as copy:

@@ -113,9 +113,8 @@ def measure_lists(bench: Bench) -> Iterator[Sample]:
 
 
 SCENARIOS = [
-    # The median of two runs is their mean, so it includes rare work such as a checkpoint.
     Scenario(SECTION, 3, [Step(load.name, load.measure) for load in (QUIET, STEADY)], age,
-             repetitions=2, has_tls=True, budget_seconds=330),
+             repetitions=3, has_tls=True, budget_seconds=490),
     Scenario(SECTION, 3, [Step(f"{HALF_STEADY.name}: pod update", HALF_STEADY.measure_latency)],
              age, repetitions=3, has_tls=True, budget_seconds=170),
     # The first step that runs creates the pods.

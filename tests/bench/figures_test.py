@@ -132,9 +132,13 @@ class Reports(unittest.TestCase):
         self.assertEqual(headlines(above, costs).count("Hardware"), 1)
         self.assertIn("abc1234", headlines(above.replace("abc1234", "0000000"), costs))
 
-    def test_every_headline_is_measured(self):
-        names = {step.name for scenario in cluster_rows.SCENARIOS for step in scenario.steps}
+    def test_every_headline_is_measured_three_times(self):
+        names = {step.name for scenario in cluster_rows.SCENARIOS for step in scenario.steps
+                 if scenario.repetitions >= 3}
         self.assertEqual(set(HEADLINES) - names, set())
+        steady, = (each for each in cost_rows.SCENARIOS
+                   if cost_rows.STEADY.name in [step.name for step in each.steps])
+        self.assertGreaterEqual(steady.repetitions, 3)
 
 
 class Saved(unittest.TestCase):
@@ -214,10 +218,11 @@ class Sizes(unittest.TestCase):
 
 
 class LongRun(unittest.TestCase):
-    def failures(self, memory=(9, 9, 9, 9), files=(9, 9, 9, 9), p99=0.01, disk_p99=0.002, **others):
-        periods = [Period({"a": 500, "b": used}, {"a": size}, p99, disk_p99, stall=0)
-                   for used, size in zip(memory, files)]
-        record = Record(300, periods, compactions=[20], lease_renewals=9, missed_events=0)
+    def failures(self, memory=(9, 9, 9, 9), files=(9, 9, 9, 9), peaks=(600,) * 4, p99=0.01,
+                 disk_p99=0.002, **others):
+        periods = [Period({"a": 500, "b": used}, peak, {"a": size}, p99, disk_p99, stall=0)
+                   for used, peak, size in zip(memory, peaks, files)]
+        record = Record(300, 1000, periods, compactions=[20], lease_renewals=9, missed_events=0)
         return [words.split(":")[0] for holds, words in
                 checks_of(dataclasses.replace(record, **others)) if not holds]
 
@@ -225,6 +230,11 @@ class LongRun(unittest.TestCase):
         self.assertEqual(self.failures(memory=(10, 300, 100, 105), files=(1, 5, 9, 9)), [])
         self.assertEqual(self.failures(memory=(10, 300, 100, 120)), ["memory levels off"])
         self.assertEqual(self.failures(files=(6, 7, 8, 9)), ["file size levels off"])
+
+    def test_one_peak_fails_unless_the_keys_explain_it(self):
+        peaks = (600, 10**9, 600, 600)
+        self.assertEqual(len(self.failures(peaks=peaks)), 1)
+        self.assertEqual(self.failures(peaks=peaks, pods=10**7), [])
 
     def test_the_disk_excuses_only_its_own_stalls(self):
         self.assertEqual(self.failures(p99=0.54, disk_p99=0.5), [])
@@ -236,7 +246,7 @@ class LongRun(unittest.TestCase):
             self.assertEqual(len(self.failures(**fault)), 1, fault)
 
     def test_a_run_without_evidence_fails(self):
-        self.assertEqual([holds for holds, _ in checks_of(Record(300))][:6], [False] * 6)
+        self.assertEqual([holds for holds, _ in checks_of(Record(300, 1))][:7], [False] * 7)
 
 
 if __name__ == "__main__":

@@ -4,14 +4,19 @@ from dataclasses import dataclass, field
 
 GROWTH_MAX = 1.1  # of the highest line, from the third quarter of the run to the last
 DELAY_SECONDS_MAX = 0.05
+# From "Memory" in docs/limits.md: the rest of a member, one exhausted budget, and the responses to
+# the lists. Each pod adds its key and its revisions, twice while a member receives a snapshot.
+PEAK_BYTES_MAX = 100 * 10**6 + (256 << 20) + 50 * 10**6
+PEAK_BYTES_PER_POD = 300
 
 
 @dataclass(frozen=True)
 class Period:
     """One line of the output. The sizes are in bytes, by the member's name."""
 
-    # Means. A peak only tells whether a list, a slow read and a backlog happened to coincide.
+    # Means, because the peak depends on whether a list, a slow read and a backlog coincide.
     memory: dict[str, int]
+    peak: int        # of the memory of any member
     files: dict[str, int]  # peaks
     p99: float       # of the node leases, in seconds
     disk_p99: float  # of a write and sync beside the members
@@ -21,6 +26,7 @@ class Period:
 @dataclass
 class Record:
     compact_seconds: float
+    pods: int
     periods: list[Period] = field(default_factory=list)
     compactions: list[float] = field(default_factory=list)  # the seconds of each
     lease_renewals: int = 0
@@ -45,6 +51,13 @@ def levels_off(what: str, sizes: list[dict[str, int]]) -> Check:
             f"third quarter to {last[name] / 1e6:,.0f} MB in the last")
 
 
+def stays_small(record: Record) -> Check:
+    peak = max((each.peak for each in record.periods), default=0)
+    bound = PEAK_BYTES_MAX + PEAK_BYTES_PER_POD * record.pods
+    return (0 < peak <= bound,
+            f"no member's memory exceeds {bound / 1e6:,.0f} MB: the peak is {peak / 1e6:,.0f} MB")
+
+
 def stays_responsive(periods: list[Period]) -> Check:
     claim = f"the p99 of small requests stays within {DELAY_SECONDS_MAX * 1e3:.0f} ms of the disk's"
     if not periods:
@@ -61,6 +74,7 @@ def checks_of(record: Record) -> list[Check]:
     missed = record.missed_events
     return [
         levels_off("memory", [each.memory for each in record.periods]),
+        stays_small(record),
         levels_off("file size", [each.files for each in record.periods]),
         (0 < longest < record.compact_seconds,
          f"each compaction ends before the next: the longest of {len(record.compactions)} took "

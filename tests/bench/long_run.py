@@ -65,7 +65,7 @@ class LongRun:
 
     def __init__(self, bench: Bench, pods: Pods, seconds: float) -> None:
         self.bench, self.pods, self.seconds = bench, pods, seconds
-        self.record = Record(compact_seconds=min(300, seconds / 12))
+        self.record = Record(compact_seconds=min(300, seconds / 12), pods=pods.count)
         self.leader = bench.cluster.leader()
         follower, self.leaving = (each for each in bench.cluster.members if each is not self.leader)
         self.serving = [self.leader, follower]  # the clients use only these members
@@ -156,7 +156,8 @@ class LongRun:
             syncs, news = sorted(self.syncs) or [0], self.news
             peak = max(map(max, self.memory.values()), default=0)
             period = Period({name: sum(each) // len(each) for name, each in self.memory.items()},
-                            self.files, got["p99"], syncs[len(syncs) * 99 // 100], got["stall"])
+                            peak, self.files, got["p99"], syncs[len(syncs) * 99 // 100],
+                            got["stall"])
             self.syncs, self.news, self.memory, self.files = [], [], {}, {}
         self.record.periods.append(period)
         memory, files = (max(each.values(), default=0) / 1e6

@@ -41,6 +41,7 @@ EXAMPLES = """examples:
   scripts/bench --etcd /opt/etcd/etcd --sizes   up to a million keys: five minutes
   scripts/bench --only pods                     Kubernetes' load at full speed: three minutes
   scripts/bench --only defrag --write           measure and publish only the defragmentation
+  scripts/bench --only "v2 on" --write          the same for v2, with an etcd before 3.6
   scripts/bench --costs                         CPU time, disk writes and zones: eleven minutes
   scripts/bench --only "puts, 300" --quick      a first look at some rows
   scripts/bench --baseline /tmp/quorate-before  did a change cost speed? two minutes
@@ -126,7 +127,11 @@ def contenders_of(options: argparse.Namespace) -> list[Contender]:
     if options.baseline:
         return [quorate("before", options.baseline, options.baseline),
                 quorate("after", options.quorate, options.quorate)]
-    return [etcd_of(options), quorate("Quorate", f"Quorate at commit {commit()}", options.quorate)]
+    release = re.search(r"Quorate Version: ([\d.]+)", output_of(options.quorate, "--version"))
+    if not release:
+        sys.exit(f"{options.quorate} does not say which Quorate it is")
+    version = f"Quorate {release[1]} at commit {commit()}"
+    return [etcd_of(options), quorate("Quorate", version, options.quorate)]
 
 
 def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
@@ -205,8 +210,8 @@ def compare(options: argparse.Namespace) -> None:
                       datetime.date.today().isoformat(), machine.hardware(directory),
                       is_quick=options.quick)
     published, earlier = directory / "published.json", None
-    has_own_table = options.sizes or options.costs or (
-        [each.section for each in scenarios] == [each.section for each in defrag_rows.SCENARIOS])
+    has_own_table = options.sizes or options.costs or [each.section for each in scenarios] in (
+        [each.section for each in defrag_rows.SCENARIOS], [server_rows.V2_SECTION])
     if options.write and options.only and not has_own_table:
         earlier = Results.read(published) if published.exists() else None
         if not (earlier and earlier.has_same_subject(results)):

@@ -1,6 +1,6 @@
 """Shows results as Markdown, and writes them into the pages: docs/performance.md has every
-published row, and shows docs/performance.svg. README.md has a few rows. The costs with
-the zones, and the defragmentation, have markers of their own, so that they can be renewed alone."""
+published row, and shows docs/performance.svg. README.md has a few rows. The sections
+of OWN_MARKERS can be renewed alone."""
 
 import dataclasses
 import re
@@ -8,6 +8,7 @@ from pathlib import Path
 
 import cost_rows
 import defrag_rows
+import server_rows
 import zone_rows
 from chart import chart_of
 from results import OVERLOADED, SATURATED, STALLED, Results, Row, median_with_spread, comparison_of
@@ -20,7 +21,8 @@ HEADLINES = ("puts, 300 clients", "reads, 300 clients", "pause after kill -9 of 
              "memory of a member")
 COST_HEADLINE = cost_rows.STEADY.disk_row
 COST_SECTIONS = (cost_rows.SECTION, zone_rows.SECTION)
-OWN_MARKERS = dict.fromkeys(COST_SECTIONS, "costs") | {defrag_rows.SECTION: "defrag"}
+OWN_MARKERS = {**dict.fromkeys(COST_SECTIONS, "costs"), defrag_rows.SECTION: "defrag",
+               server_rows.V2_SECTION: "v2"}
 
 MARKS = {SATURATED: "†", OVERLOADED: "‡", STALLED: "§"}
 FOOTNOTES = {

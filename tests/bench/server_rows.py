@@ -11,6 +11,7 @@ from scenario import Bench, Outcome, Scenario, Step
 from servers import Failure
 
 SECTION = "one server"
+V2_SECTION = "v2 on one server"  # etcd 3.6 has dropped v2, so these rows have their own caption
 LISTS = f"lists of {LIST_KEYS} keys, 6 clients"
 V2_CLIENTS = 50
 V2_KEYS = [f"/v2/keys/services/{n % 10}/{n}" for n in range(1000)]
@@ -70,8 +71,8 @@ SCENARIOS = [
     ]),
     Scenario(SECTION, 1, prepare=MEDIUM.fill, budget_seconds=50,
              steps=[Step("snapshot save and restore", measure_snapshot)]),
-    Scenario(SECTION, 1, prepare=fill_v2, needs_v2=True, budget_seconds=20, steps=[
-        v2_rate(f"v2: sets, {V2_CLIENTS} clients", "PUT", V2_FORM),
-        v2_rate(f"v2: gets, {V2_CLIENTS} clients", "GET"),
+    Scenario(V2_SECTION, 1, prepare=fill_v2, needs_v2=True, budget_seconds=20, steps=[
+        v2_rate(f"sets, {V2_CLIENTS} clients", "PUT", V2_FORM),
+        v2_rate(f"gets, {V2_CLIENTS} clients", "GET"),
     ]),
 ]

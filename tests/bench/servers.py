@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+import page_cache
 from support import waiting
 from support.certificates import make_certificates
 from support.ports import free_port
@@ -49,6 +50,9 @@ class Member(Server):
         self.endpoint = f"127.0.0.1:{self.port}"
         self.control_group: Path | None = None  # for the next spawn_in()
         self.relay: subprocess.Popen | None = None
+        self.backend = self.data / ("member/snap/db" if contender.name == "etcd"
+                                    else "member/table.db")
+        self._cached = contextlib.ExitStack()
         if has_tls:
             self._use_tls(directory)
 
@@ -78,6 +82,16 @@ class Member(Server):
 
     def stop(self) -> None:
         super().stop(seconds=TIMEOUT)
+
+    def keep_cached(self, await_cached: Callable[[int], object] = lambda end: None) -> None:
+        """Keeps the backend in the page cache, until release_cache(). See page_cache.py."""
+        with self._cached:  # ends the former map only when the new one is complete
+            kept = contextlib.ExitStack()
+            kept.enter_context(page_cache.mapped(self.backend, await_cached))
+        self._cached = kept
+
+    def release_cache(self) -> None:
+        self._cached.close()
 
     def call(self, path: str, request: dict[str, Any], timeout: float = 10) -> Any:
         """Returns the response of the JSON gateway, or None if the request fails."""
@@ -161,6 +175,7 @@ class Cluster:
     def close(self) -> None:
         for member in self.members:
             member.kill()
+            member.release_cache()
             if member.relay:
                 member.relay.kill()
                 member.relay.wait()

@@ -1,9 +1,7 @@
 """Reads, lists, memory and the start at several sizes of the store: scripts/bench --sizes."""
 
-import contextlib
 from collections.abc import Iterator
 from dataclasses import replace
-from pathlib import Path
 
 from kv_steps import LIST_KEYS, Store
 from results import Sample
@@ -18,14 +16,6 @@ def section_of(keys: int) -> str:
     return f"{keys:,} keys"
 
 
-def read_files(directory: Path) -> None:
-    """Some machines empty the page cache of what nobody has read for a minute."""
-    for path in filter(Path.is_file, directory.rglob("*")):
-        with contextlib.suppress(FileNotFoundError), path.open("rb", buffering=0) as file:
-            while file.read(1 << 20):
-                pass
-
-
 def measure(bench: Bench, store: Store) -> Iterator[Sample]:
     def rates(state: str) -> Iterator[Sample]:
         for name, kind, connections, streams in ((READS, "get", 30, 10), (LISTS, "list", 6, 1)):
@@ -38,9 +28,9 @@ def measure(bench: Bench, store: Store) -> Iterator[Sample]:
                 yield Sample(f"CPU time of {unit}",
                              got.cpu_seconds / got["all"] / rows * 1e6, "µs")
 
+    bench.cluster.members[0].keep_cached()
     yield Sample("start after a clean stop", bench.cluster.restart(), "s")
-    yield from rates(", cold")
-    read_files(bench.cluster.members[0].data)
+    yield from rates(", just after a start")
     bench.cluster.settle()
     for _ in range(WARM_RUNS):
         yield from rates("")

@@ -12,6 +12,7 @@ import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
+import page_cache
 from cluster_rows import has_caught_up
 from kv_steps import FIXED_RATE, LIST_KEYS, Store, rate
 from pod_rows import FIXED_RATE as POD_RATE
@@ -41,13 +42,9 @@ def measure_rates(bench: Bench, state: str) -> Iterator[Sample]:
 
 
 def stop_and_evict(member: Member) -> None:
-    """Leaves none of the member's files in the page cache, as after a reboot."""
     member.stop()
-    os.sync()
-    for path in member.data.rglob("*"):
-        if path.is_file():
-            with path.open("rb") as file:
-                os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+    member.release_cache()
+    page_cache.evict(member.data)
 
 
 def restart_from_disk(bench: Bench) -> float:
@@ -76,15 +73,26 @@ def memory_limit(member: Member) -> Iterator[None]:
         group.rmdir()
 
 
-def await_preload(member: Member) -> None:
-    wait_for("the file to be read", lambda: "preload" not in member.threads(), pause=1)
+def follow_preload(bench: Bench) -> None:
+    """Keeps the pages that the server has read, and ends with its thread "preload"."""
+    member, read = bench.cluster.members[0], 0
+    counts = [task / "io" for task in Path(f"/proc/{member.process.pid}/task").iterdir()
+              if (task / "comm").read_text(encoding="utf-8") == "preload\n"]
+
+    def await_read(end: int) -> None:
+        nonlocal read
+        with contextlib.suppress(IndexError, OSError):  # the thread has ended
+            while read < end:
+                time.sleep(0.01)
+                read = int(counts[0].read_text(encoding="ascii").split()[1])  # rchar
+    member.keep_cached(await_read)
 
 
 def measure_start(bench: Bench) -> Iterator[Sample]:
     member = bench.cluster.members[0]
     yield Sample("start after a clean stop, from the disk", restart_from_disk(bench), "s")
-    yield Sample("size of the table", (member.data / "member/table.db").stat().st_size / 1e9, "GB")
-    await_preload(member)
+    yield Sample("size of the table", member.backend.stat().st_size / 1e9, "GB")
+    yield from beside_puts("a start fills the page cache", follow_preload, bench)
     yield from measure_rates(bench, "large store")
     begun = time.monotonic()
     started = bench.cluster.restart()
@@ -107,26 +115,33 @@ def measure_limited(bench: Bench) -> Iterator[Sample]:
         bench.cluster.start()
 
 
-def with_puts(name: str, work: Callable[[Bench], object]) -> Step:
+def beside_puts(name: str, work: Callable[[Bench], object], bench: Bench) -> Iterator[Sample]:
     """Times `work`, and the puts that come at a fixed rate meanwhile."""
+    command = bench.load_command("kv", "put", *STORE.flags(bench), f"--rate={FIXED_RATE}",
+                                 "--connections=30", "--streams=10", "--until-terminated")
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as puts:
+        try:
+            time.sleep(1)
+            begun = time.monotonic()
+            work(bench)
+            took = time.monotonic() - begun
+        finally:
+            puts.terminate()
+        got = Outcome(puts.communicate()[0], took, 0, "")
+    if puts.returncode != 0:
+        raise Failure(f"a put failed during this step: {name}")
+    yield Sample(name, took, "s")
+    yield Sample(f"{name}, p99 of puts", got["p99"] * 1e3, "ms")
+    yield Sample(f"{name}, slowest put", got["max"] * 1e3, "ms")
+    yield Sample(f"{name}, longest stall of the machine", got["stall"] * 1e3, "ms")
+
+
+def maintenance(name: str, work: Callable[[Bench], object]) -> Step:
+    """Begins with a warm page cache."""
     def measure(bench: Bench) -> Iterator[Sample]:
-        command = bench.load_command("kv", "put", *STORE.flags(bench), f"--rate={FIXED_RATE}",
-                                     "--connections=30", "--streams=10", "--until-terminated")
-        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as puts:
-            try:
-                time.sleep(1)
-                begun = time.monotonic()
-                work(bench)
-                took = time.monotonic() - begun
-            finally:
-                puts.terminate()
-            got = Outcome(puts.communicate()[0], took, 0, "")
-        if puts.returncode != 0:
-            raise Failure(f"a put failed during this step: {name}")
-        yield Sample(name, took, "s")
-        yield Sample(f"{name}, p99 of puts", got["p99"] * 1e3, "ms")
-        yield Sample(f"{name}, slowest put", got["max"] * 1e3, "ms")
-        yield Sample(f"{name}, longest stall of the machine", got["stall"] * 1e3, "ms")
+        bench.cluster.members[0].keep_cached()
+        page_cache.await_quiet_disk(bench.cluster.directory)
+        yield from beside_puts(name, work, bench)
         for leftover in bench.cluster.directory.glob("copy*"):
             shutil.rmtree(leftover) if leftover.is_dir() else leftover.unlink()
     return Step(name, measure)
@@ -183,12 +198,12 @@ def measure_member_start(bench: Bench) -> Iterator[Sample]:
 
 MEMBER_START = Step("start of a member of a cluster", measure_member_start)
 STEPS = [
-    Step("start and rates", measure_start),
     Step("memory limit", measure_limited),
-    with_puts("no maintenance", lambda bench: time.sleep(10 * bench.effort.time)),
-    with_puts("hash of the history", lambda bench: wait_for(
+    Step("start and rates", measure_start),
+    maintenance("no maintenance", lambda bench: time.sleep(10 * bench.effort.time)),
+    maintenance("hash of the history", lambda bench: wait_for(
         "a hash", lambda: bench.cluster.members[0].call("maintenance/hashkv", {}, TIMEOUT))),
-    with_puts("snapshot save", save_snapshot),
-    with_puts("new member catches up", add_learner),
-    with_puts("compaction of half the rows", compact),
+    maintenance("snapshot save", save_snapshot),
+    maintenance("new member catches up", add_learner),
+    maintenance("compaction of half the rows", compact),
 ]

@@ -160,7 +160,8 @@ def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
                 is_compared=scenario.is_compared or bool(options.baseline)))
     if not wanted:
         sys.exit(f'no row that both servers can run has {" or ".join(options.only)} in its name: '
-                 "docs/performance.md lists the rows")
+                 "docs/performance.md lists the rows"
+                 + ("" if has_v2 else ". Those of v2 need an etcd before 3.6"))
     return wanted
 
 

@@ -49,7 +49,7 @@ BackendFlusher::BackendFlusher(const Core& core, const Ports& ports, ReadPins& p
                   core.state.counters()} {}
 
 void BackendFlusher::restored(Index applied, BackendSize size) {
-  written_ = durable_ = applied;
+  durable_ = applied;
   size_ = size;
 }
 
@@ -156,12 +156,11 @@ void BackendFlusher::pass_on(HeldBatch held) {
   bytes_under_way_ += held.bytes;
   Callback<void(const BackendWritten&)> done =
       [this, bytes = held.bytes, v2_store_bytes = held.batch.v2_store.bytes,
-       log_bytes = held.batch.log_bytes, applied = held.batch.applied,
+       log_bytes = held.batch.log_bytes,
        written = std::move(held.written)](const BackendWritten& state) mutable {
         bytes_under_way_ -= bytes;
         v2_store_bytes_unwritten_ -= v2_store_bytes;
         log_bytes_unwritten_ -= log_bytes;
-        written_ = applied;
         advanced(state);
         written();
         pass_on_held();

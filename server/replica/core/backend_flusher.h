@@ -51,8 +51,6 @@ class BackendFlusher {
   // Calls back when everything compacted so far is gone from the backend.
   void when_compacted(Callback<void()> done) { compaction_waiters_.push_back(std::move(done)); }
 
-  // The last entry that the backend has, and that size() includes.
-  [[nodiscard]] Index written() const { return written_; }
   [[nodiscard]] BackendSize size() const { return size_; }
   void set_size(BackendSize size) { size_ = size; }
   // The size of the applied changes that stay in memory until the backend has them.
@@ -118,7 +116,6 @@ class BackendFlusher {
   std::size_t bytes_under_way_ = 0;          // of the batches that the backend is writing
   std::optional<Clock::Wall> first_change_;  // in the current batch
   BackendSize size_;
-  Index written_;
   Index durable_;
   std::uint64_t released_tick_ = 0;
   std::uint64_t log_bytes_total_ = 0;  // of all batches so far

@@ -143,7 +143,7 @@ void Proposer::propose(v2store::Command request, V2Done done) {
         done(std::get<V2Outcome>(std::move(result->outcome)));
       },
       Repeat::if_lost);
-  waits ? parts_.quota.hold_v2(queue_.take_last(), cost) : propose_if_full();
+  waits ? parts_.quota.hold(queue_.take_last(), cost) : propose_if_full();
 }
 
 CommandDone Proposer::reported(OwnChangeListener::Cause cause, CommandDone done) {

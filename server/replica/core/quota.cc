@@ -49,8 +49,7 @@ bool Quota::has_space_for(std::uint64_t cost) const {
 }
 
 // v3's history must not fail a v2 write either. A write that has waited is checked as one of v3, so
-// the v2 nodes need a limit of their own here. Unflushed v2 changes include events, which do not
-// count, so only the backend can tell whether a write fits beside them.
+// the v2 nodes need a limit of their own here.
 Result<Quota::Admitted> Quota::admit(const v2store::Command& request) {
   const std::uint64_t cost = space_cost(request);
   if (cost == 0) return Admitted::at_once;
@@ -60,9 +59,7 @@ Result<Quota::Admitted> Quota::admit(const v2store::Command& request) {
   const BackendSize size = flusher_.size();
   const std::int64_t bytes = charged_bytes(size.event_bytes, flusher_.unflushed_bytes());
   if (is_below_quota(bytes, cost) || !grows()) return Admitted::at_once;
-  const std::int64_t known = charged_bytes(size.event_bytes, core_.state.store().unflushed_bytes());
-  const bool may_fit = must_wait(cost) || (may_wait() && is_below_quota(known, cost));
-  if (may_fit && is_below_quota(size.node_bytes, cost)) return Admitted::after_waiting;
+  if (must_wait(cost) && is_below_quota(size.node_bytes, cost)) return Admitted::after_waiting;
   return no_space();
 }
 
@@ -110,16 +107,12 @@ void Quota::refuse(Request refused, CommandDone done) {
 
 // A write that fits waits behind the others too, or small writes could starve a large one.
 bool Quota::must_wait(std::uint64_t cost) const {
-  return may_wait() && cost > 0 && (is_awaited() || !has_space_for(cost));
+  return core_.config.compacts_by_size && cost > 0 && (is_awaited() || !has_space_for(cost)) &&
+         !has_alarm();
 }
 
 void Quota::hold(OwnProposal proposal, std::uint64_t cost) {
   waiting_.push_back({std::move(proposal), static_cast<std::int64_t>(cost)});
-}
-
-void Quota::hold_v2(OwnProposal proposal, std::uint64_t cost) {
-  hold(std::move(proposal), cost);
-  waiting_.back().written = core_.state.batch().applied;
 }
 
 std::vector<OwnProposal> Quota::release(Deadline now) {
@@ -127,8 +120,7 @@ std::vector<OwnProposal> Quota::release(Deadline now) {
   std::vector<OwnProposal> released;
   for (; is_awaited(); waiting_.pop_front()) {
     Waiting& first = waiting_.front();
-    const bool fits =
-        first.is_admitted || (flusher_.written() >= first.written && use().free_bytes() > 0);
+    const bool fits = first.is_admitted || use().free_bytes() > 0;
     if (!fits && !first.proposal.deadline.has_come(now)) break;
     released.push_back(std::move(first.proposal));
   }

@@ -37,9 +37,6 @@ class Quota {
   [[nodiscard]] bool must_wait(std::uint64_t cost) const;
   // Requires: the proposal's command is pending in the proposer.
   void hold(OwnProposal proposal, std::uint64_t cost);
-  // The same for a v2 write. It also waits until the backend has the v2 writes before it, because
-  // use() lacks them.
-  void hold_v2(OwnProposal proposal, std::uint64_t cost);
   [[nodiscard]] bool is_awaited() const { return !waiting_.empty(); }
   // Removes and returns the proposals that fit now, and those whose deadline has come.
   [[nodiscard]] std::vector<OwnProposal> release(Deadline now);
@@ -65,7 +62,6 @@ class Quota {
   struct Waiting {
     OwnProposal proposal;
     std::int64_t cost;
-    Index written{};  // the backend must have this entry first
     bool is_admitted = false;
   };
 
@@ -73,7 +69,6 @@ class Quota {
   [[nodiscard]] std::int64_t v3_bytes() const;
   [[nodiscard]] bool is_below_quota(std::int64_t bytes, std::uint64_t cost) const;
   [[nodiscard]] bool has_alarm() const;
-  [[nodiscard]] bool may_wait() const { return core_.config.compacts_by_size && !has_alarm(); }
   [[nodiscard]] bool leaves_disk_to_v3(std::uint64_t cost) const;
 
   Core core_;

@@ -51,7 +51,8 @@ using Children = boost::intrusive::set<Node, boost::intrusive::key_of_value<Name
                                        boost::intrusive::constant_time_size<false>>;
 
 struct Directory : Node {
-  Children children{};  // by name, byte by byte
+  Children children{};        // by name, byte by byte
+  std::size_t path_size = 0;  // 0 for the root
 };
 
 inline std::string_view Node::name() const {

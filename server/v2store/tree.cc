@@ -32,6 +32,10 @@ void destroy_node(Node& node) {
   ::operator delete(block);
 }
 
+std::size_t path_size_of(const Node& node) {
+  return node.parent->path_size + 1 + node.name_size;
+}
+
 // As std::less. Names mostly differ early, where this loop is faster than a call of memcmp.
 struct NameOrder {
   bool operator()(std::string_view a, std::string_view b) const {
@@ -95,7 +99,9 @@ Node& Tree::add(Directory& parent, std::string_view name, NodeState state) {
   node->parent = &parent;
   ENSURE(parent.children.insert(*node).second);
   if (node->can_expire()) expiring_.add(*node);
+  if (Directory* directory = as_directory(*node)) directory->path_size = path_size_of(*node);
   ++size_;
+  bytes_ += path_size_of(*node) + node->value.size();
   return *node;
 }
 
@@ -117,6 +123,7 @@ void Tree::change(Node& node, NodeState state) {
   before_change(node.parent, node.name(), &node);
   const bool moves = node.expires != state.expires;
   if (moves && node.can_expire()) expiring_.remove(node);
+  bytes_ = bytes_ - node.value.size() + state.value.size();
   static_cast<NodeState&>(node) = std::move(state);
   if (moves && node.can_expire()) expiring_.add(node);
 }
@@ -145,6 +152,7 @@ void Tree::swap(Tree& other) {
   std::swap(root_, other.root_);
   std::swap(expiring_, other.expiring_);
   std::swap(size_, other.size_);
+  std::swap(bytes_, other.bytes_);
 }
 
 void Tree::clear() {
@@ -163,6 +171,7 @@ void Tree::finish_walks() const {
 void Tree::remove_leaf(Node& node) {
   if (node.can_expire()) expiring_.remove(node);
   node.parent->children.erase(node.parent->children.iterator_to(node));
+  bytes_ -= path_size_of(node) + node.value.size();
   destroy_node(node);
   --size_;
 }

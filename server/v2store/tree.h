@@ -50,6 +50,8 @@ class Tree {
   [[nodiscard]] Node& root() const { return *root_; }
   [[nodiscard]] const ExpiryQueue& expiring() const { return expiring_; }
   [[nodiscard]] std::size_t size() const { return size_; }  // the root not counted
+  // The paths and values of all nodes.
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
   friend class FrozenWalk;
@@ -60,6 +62,7 @@ class Tree {
   Directory* root_;
   ExpiryQueue expiring_;
   std::size_t size_ = 0;
+  std::size_t bytes_ = 0;
   mutable std::vector<FrozenWalk*> walks_;  // each adds and removes itself
 };
 

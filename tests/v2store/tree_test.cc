@@ -108,3 +108,19 @@ TEST_CASE("names are found whatever bytes they have, and wherever they differ") 
     CHECK(node->name() == name);
   }
 }
+
+TEST_CASE("a tree counts the bytes of its paths and values") {
+  Tree tree;
+  Directory& dir = *as_directory(tree.add(root(tree), "dir", directory()));
+  Node& key = tree.add(dir, "key", file());
+  CHECK(tree.bytes() == std::string{"/dir/dir/keyv"}.size());
+  tree.change(key, {.value = SharedBytes{"longer"}});
+  CHECK(tree.bytes() == std::string{"/dir/dir/keylonger"}.size());
+  tree.add(*as_directory(tree.replace(key, directory())), "x", file());
+  CHECK(tree.bytes() == std::string{"/dir/dir/key/dir/key/xv"}.size());
+  Tree other;
+  other.swap(tree);
+  CHECK(tree.bytes() == 0);
+  other.remove(dir);
+  CHECK(other.bytes() == 0);
+}

@@ -51,6 +51,7 @@ BackendFlusher::BackendFlusher(const Core& core, const Ports& ports, ReadPins& p
 void BackendFlusher::restored(Index applied, BackendSize size) {
   durable_ = applied;
   size_ = size;
+  written_tree_bytes_ = core_.state.v2_store().tree().bytes();
 }
 
 // ---- Batches
@@ -131,8 +132,8 @@ void BackendFlusher::write(Callback<void()> written) {
   log_bytes_unwritten_ += batch.log_bytes;
   log_bytes_total_ += batch.log_bytes;
   if (due_compaction_) ++held_compactions_;
-  held_.push_back(
-      {std::move(batch), bytes, std::exchange(due_compaction_, {}), std::move(written)});
+  held_.push_back({std::move(batch), bytes, core_.state.v2_store().tree().bytes(),
+                   std::exchange(due_compaction_, {}), std::move(written)});
   pass_on_held();
 }
 
@@ -156,11 +157,12 @@ void BackendFlusher::pass_on(HeldBatch held) {
   bytes_under_way_ += held.bytes;
   Callback<void(const BackendWritten&)> done =
       [this, bytes = held.bytes, v2_store_bytes = held.batch.v2_store.bytes,
-       log_bytes = held.batch.log_bytes,
+       log_bytes = held.batch.log_bytes, tree_bytes = held.tree_bytes,
        written = std::move(held.written)](const BackendWritten& state) mutable {
         bytes_under_way_ -= bytes;
         v2_store_bytes_unwritten_ -= v2_store_bytes;
         log_bytes_unwritten_ -= log_bytes;
+        written_tree_bytes_ = tree_bytes;
         advanced(state);
         written();
         pass_on_held();
@@ -174,6 +176,12 @@ void BackendFlusher::pass_on(HeldBatch held) {
 
 void BackendFlusher::when_written(Callback<void()> done) {
   write(std::move(done));
+}
+
+std::int64_t BackendFlusher::v2_node_bytes() const {
+  const auto growth = static_cast<std::int64_t>(core_.state.v2_store().tree().bytes()) -
+                      static_cast<std::int64_t>(written_tree_bytes_);
+  return std::max<std::int64_t>(size_.node_bytes + growth, 0);
 }
 
 std::size_t BackendFlusher::unflushed_bytes() const {

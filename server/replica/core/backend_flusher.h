@@ -53,6 +53,8 @@ class BackendFlusher {
 
   [[nodiscard]] BackendSize size() const { return size_; }
   void set_size(BackendSize size) { size_ = size; }
+  // What size().node_bytes will be when the backend has all applied changes, roughly.
+  [[nodiscard]] std::int64_t v2_node_bytes() const;
   // The size of the applied changes that stay in memory until the backend has them.
   [[nodiscard]] std::size_t unflushed_bytes() const;
   // The size of the applied entries that the backend lacks. The log keeps them in memory.
@@ -72,6 +74,7 @@ class BackendFlusher {
   struct HeldBatch {
     BackendBatch batch;
     std::size_t bytes = 0;
+    std::size_t tree_bytes = 0;  // of the v2 store, after the batch
     std::optional<DueCompaction> compaction;
     Callback<void()> written;
   };
@@ -116,6 +119,7 @@ class BackendFlusher {
   std::size_t bytes_under_way_ = 0;          // of the batches that the backend is writing
   std::optional<Clock::Wall> first_change_;  // in the current batch
   BackendSize size_;
+  std::size_t written_tree_bytes_ = 0;  // after the last batch that `size_` includes
   Index durable_;
   std::uint64_t released_tick_ = 0;
   std::uint64_t log_bytes_total_ = 0;  // of all batches so far

@@ -21,12 +21,6 @@ bool Quota::take_disk_space(std::uint64_t cost) {
   return true;
 }
 
-std::int64_t Quota::charged_bytes(std::int64_t exempt_bytes, std::size_t unflushed) const {
-  const BackendSize size = flusher_.size();
-  return std::max<std::int64_t>(size.used_bytes - size.fixed_bytes - exempt_bytes, 0) +
-         static_cast<std::int64_t>(unflushed);
-}
-
 bool Quota::is_below_quota(std::int64_t bytes, std::uint64_t cost) const {
   const std::int64_t quota = core_.config.quota_bytes;
   return quota < 0 || std::cmp_less(cost, quota - bytes);
@@ -37,29 +31,35 @@ bool Quota::is_below_quota(std::int64_t bytes, std::uint64_t cost) const {
 // count too, or a burst of writes would pass before the file has grown.
 //
 // The pages of an empty backend and the v2 events never count, because no client can delete them.
+std::int64_t Quota::charged_bytes() const {
+  const BackendSize size = flusher_.size();
+  const std::int64_t v3 = size.used_bytes - size.fixed_bytes - size.event_bytes - size.node_bytes;
+  return std::max<std::int64_t>(v3, 0) + flusher_.v2_node_bytes() +
+         static_cast<std::int64_t>(core_.state.store().unflushed_bytes());
+}
+
 // The v2 nodes do not count while authentication is on, because their writers need no v3 login.
 std::int64_t Quota::v3_bytes() const {
-  const BackendSize size = flusher_.size();
-  return charged_bytes(size.event_bytes + (core_.state.access().is_on() ? size.node_bytes : 0),
-                       core_.state.store().unflushed_bytes());
+  return charged_bytes() - (core_.state.access().is_on() ? flusher_.v2_node_bytes() : 0);
 }
 
 bool Quota::has_space_for(std::uint64_t cost) const {
   return cost == 0 || is_below_quota(v3_bytes(), cost);
 }
 
-// v3's history must not fail a v2 write either. A write that has waited is checked as one of v3, so
-// the v2 nodes need a limit of their own here.
+// Compaction by size lets v3's history grow up to the quota, and that must not fail a v2 write
+// either. So the write is then checked as one of v3, and the v2 nodes have a limit of their own.
 Result<Quota::Admitted> Quota::admit(const v2store::Command& request) {
   const std::uint64_t cost = space_cost(request);
   if (cost == 0) return Admitted::at_once;
   const auto grows = [&] { return !fits_in_place(request, core_.state.v2_store().tree()); };
   const bool has_disk_space = leaves_disk_to_v3(cost) && take_disk_space(cost);
   if (!has_disk_space && grows()) return no_disk_space();
-  const BackendSize size = flusher_.size();
-  const std::int64_t bytes = charged_bytes(size.event_bytes, flusher_.unflushed_bytes());
+  const std::int64_t nodes = flusher_.v2_node_bytes();
+  const std::int64_t bytes =
+      core_.config.compacts_by_size ? std::max(v3_bytes(), nodes) : charged_bytes();
   if (is_below_quota(bytes, cost) || !grows()) return Admitted::at_once;
-  if (must_wait(cost) && is_below_quota(size.node_bytes, cost)) return Admitted::after_waiting;
+  if (must_wait(cost) && is_below_quota(nodes, cost)) return Admitted::after_waiting;
   return no_space();
 }
 

@@ -65,7 +65,7 @@ class Quota {
     bool is_admitted = false;
   };
 
-  [[nodiscard]] std::int64_t charged_bytes(std::int64_t exempt_bytes, std::size_t unflushed) const;
+  [[nodiscard]] std::int64_t charged_bytes() const;
   [[nodiscard]] std::int64_t v3_bytes() const;
   [[nodiscard]] bool is_below_quota(std::int64_t bytes, std::uint64_t cost) const;
   [[nodiscard]] bool has_alarm() const;

@@ -191,6 +191,20 @@ class SizeCompactionTest(AccessCase):
         self.assertEqual(json.load(connection.getresponse())["errorCode"], 300)
         self.assertNotIn("alarms", overview(member))
 
+    def test_a_v2_delete_frees_its_space_at_once(self):
+        member = self.single(*BY_SIZE)
+        for number in range(14):
+            must(member, "PUT", f"/v2/keys/old/{number}", "value=" + "v" * MEGABYTE)
+        flush(member)
+        must(member, "DELETE", "/v2/keys/old?recursive=true")
+        must(member, "PUT", "/v2/keys/new", "value=" + "v" * (6 * MEGABYTE))
+
+    def test_history_fails_no_v2_write_while_authentication_is_on(self):
+        member = self.single(CHEAP_HASHES, "--enable-v2", *BY_SIZE)
+        update(self.secure(member).login("ann"), PER_QUOTA * 7 // 10, key=b"a")
+        for number in range(12):
+            must(member, "PUT", f"/v2/keys/{number}", "value=" + "v" * MEGABYTE)
+
     def test_an_import_counts_on_the_compaction(self):
         member = self.single(*BY_SIZE)
         update(self.anonymous(member), PER_QUOTA * 7 // 10)

@@ -37,12 +37,12 @@ from servers import Contender, Failure
 LONG_SECTIONS = (*detail.huge_store.SECTIONS, cost_rows.CADENCE_SECTION, defrag_rows.SECTION,
                  size_rows.LARGEST.section)
 EXAMPLES = """examples:
-  scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 20 minutes
+  scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 25 minutes
   scripts/bench --etcd /opt/etcd/etcd --sizes   up to a million keys: five minutes
   scripts/bench --only pods                     Kubernetes' load at full speed: three minutes
   scripts/bench --only defrag --write           measure and publish only the defragmentation
   scripts/bench --only "v2 on" --write          the same for v2, with an etcd before 3.6
-  scripts/bench --costs                         CPU time, disk writes and zones: eleven minutes
+  scripts/bench --costs                         CPU time, disk writes and zones: 13 minutes
   scripts/bench --only "puts, 300" --quick      a first look at some rows
   scripts/bench --baseline /tmp/quorate-before  did a change cost speed? two minutes
   scripts/bench --long-run --help               an hour of Kubernetes' load, with verdicts

@@ -218,8 +218,8 @@ class Sizes(unittest.TestCase):
 
 
 class LongRun(unittest.TestCase):
-    def failures(self, memory=(9, 9, 9, 9), files=(9, 9, 9, 9), peaks=(600,) * 4, p99=0.01,
-                 disk_p99=0.002, **others):
+    def failures(self, memory=(9, 9, 9, 9), files=(9, 9, 9, 9), peaks=({"a": 600},) * 4,
+                 p99=0.01, disk_p99=0.002, **others):
         periods = [Period({"a": 500, "b": used}, peak, {"a": size}, p99, disk_p99, stall=0)
                    for used, peak, size in zip(memory, peaks, files)]
         record = Record(300, 1000, periods, compactions=[20], lease_renewals=9, missed_events=0)
@@ -231,10 +231,14 @@ class LongRun(unittest.TestCase):
         self.assertEqual(self.failures(memory=(10, 300, 100, 120)), ["memory levels off"])
         self.assertEqual(self.failures(files=(6, 7, 8, 9)), ["file size levels off"])
 
-    def test_one_peak_fails_unless_the_keys_explain_it(self):
-        peaks = (600, 10**9, 600, 600)
-        self.assertEqual(len(self.failures(peaks=peaks)), 1)
-        self.assertEqual(self.failures(peaks=peaks, pods=10**7), [])
+    def test_one_peak_fails_unless_the_keys_or_a_catch_up_explain_it(self):
+        def failures(peak, **others):
+            return self.failures(peaks=({"a": 600}, peak, {"a": 600}, {"a": 600}), **others)
+        too_high = ["the peak memory stays within its budgets"]
+        self.assertEqual(failures({"a": 10**9}), too_high)
+        self.assertEqual(failures({"a": 10**9}, pods=10**7), [])
+        self.assertEqual(failures({"a": 600, "new": 10**9}), [])
+        self.assertEqual(failures({"a": 600, "new": 2 * 10**9}), too_high)
 
     def test_the_disk_excuses_only_its_own_stalls(self):
         self.assertEqual(self.failures(p99=0.54, disk_p99=0.5), [])

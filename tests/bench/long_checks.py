@@ -4,10 +4,12 @@ from dataclasses import dataclass, field
 
 GROWTH_MAX = 1.1  # of the highest line, from the third quarter of the run to the last
 DELAY_SECONDS_MAX = 0.05
-# From "Memory" in docs/limits.md: the rest of a member, one exhausted budget, and the responses to
+# From "Memory" in docs/limits.md: the rest of a member, the backend's backlog, and the responses to
 # the lists. Each pod adds its key and its revisions, twice while a member receives a snapshot.
 PEAK_BYTES_MAX = 100 * 10**6 + (256 << 20) + 50 * 10**6
 PEAK_BYTES_PER_POD = 300
+# A member that catches up may also exhaust the budgets of the Raft log and of entries in flight.
+CATCH_UP_BYTES_MAX = (512 + 128) << 20
 
 
 @dataclass(frozen=True)
@@ -16,7 +18,7 @@ class Period:
 
     # Means, because the peak depends on whether a list, a slow read and a backlog coincide.
     memory: dict[str, int]
-    peak: int        # of the memory of any member
+    peaks: dict[str, int]  # of the memory
     files: dict[str, int]  # peaks
     p99: float       # of the node leases, in seconds
     disk_p99: float  # of a write and sync beside the members
@@ -51,11 +53,17 @@ def levels_off(what: str, sizes: list[dict[str, int]]) -> Check:
             f"third quarter to {last[name] / 1e6:,.0f} MB in the last")
 
 
-def stays_small(record: Record) -> Check:
-    peak = max((each.peak for each in record.periods), default=0)
-    bound = PEAK_BYTES_MAX + PEAK_BYTES_PER_POD * record.pods
-    return (0 < peak <= bound,
-            f"no member's memory exceeds {bound / 1e6:,.0f} MB: the peak is {peak / 1e6:,.0f} MB")
+def stays_small(periods: list[Period], pods: int) -> Check:
+    """Only a member that joins during the run catches up."""
+    claim = "the peak memory stays within its budgets"
+    peaks = [(name, peak, PEAK_BYTES_MAX + PEAK_BYTES_PER_POD * pods
+              + (0 if name in periods[0].peaks else CATCH_UP_BYTES_MAX))
+             for period in periods for name, peak in period.peaks.items()]
+    if not peaks:
+        return False, f"{claim}: the run was too short to tell"
+    name, peak, bound = max(peaks, key=lambda each: each[1] / each[2])
+    return peak <= bound, (f"{claim}: member {name} came closest, with {peak / 1e6:,.0f} MB of "
+                           f"{bound / 1e6:,.0f} MB")
 
 
 def stays_responsive(periods: list[Period]) -> Check:
@@ -74,7 +82,7 @@ def checks_of(record: Record) -> list[Check]:
     missed = record.missed_events
     return [
         levels_off("memory", [each.memory for each in record.periods]),
-        stays_small(record),
+        stays_small(record.periods, record.pods),
         levels_off("file size", [each.files for each in record.periods]),
         (0 < longest < record.compact_seconds,
          f"each compaction ends before the next: the longest of {len(record.compactions)} took "

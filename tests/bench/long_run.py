@@ -154,18 +154,17 @@ class LongRun:
     def print_period(self, minute: float, rate: float, got: Outcome) -> None:
         with self.lock:
             syncs, news = sorted(self.syncs) or [0], self.news
-            peak = max(map(max, self.memory.values()), default=0)
             period = Period({name: sum(each) // len(each) for name, each in self.memory.items()},
-                            peak, self.files, got["p99"], syncs[len(syncs) * 99 // 100],
-                            got["stall"])
+                            {name: max(each) for name, each in self.memory.items()},
+                            self.files, got["p99"], syncs[len(syncs) * 99 // 100], got["stall"])
             self.syncs, self.news, self.memory, self.files = [], [], {}, {}
         self.record.periods.append(period)
-        memory, files = (max(each.values(), default=0) / 1e6
-                         for each in (period.memory, period.files))
+        memory, peak, files = (max(each.values(), default=0) / 1e6
+                               for each in (period.memory, period.peaks, period.files))
         news += [f"{got[name]:.0f} {name} so far" for name in ("failed", "missed") if got[name]]
         print(f"{minute:6.1f}  {rate:9.0f}  {period.p99 * 1e3:6.1f}  {got['max'] * 1e3:6.0f}  "
               f"{period.disk_p99 * 1e3:11.1f}  {period.stall * 1e3:16.0f}  "
-              f"{self.idle.take():8.0%}  {memory:9,.0f}  {peak / 1e6:7,.0f}  {files:8,.0f}  "
+              f"{self.idle.take():8.0%}  {memory:9,.0f}  {peak:7,.0f}  {files:8,.0f}  "
               f"{', '.join(news)}", flush=True)
 
     # ---- Jobs

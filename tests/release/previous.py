@@ -14,6 +14,7 @@ COMMIT = "8f78e4c0"
 ACCEPTED: dict[tuple[str, str], str] = {
     ("texts", "ETCDCTL_CA_FILE"): "it still works; the name is derived from the flag",
     ("texts", "QUORATECTL_DEFAULT_ENDPOINTS"): "it still works; the name is derived from the flag",
+    ("examples", "docs/commands.md line 112"): "the example prints the release's version",
     ("tests", "auth_process a permitted watch goes on after a change of permissions, but a new one"
               " is checked"): "a watch outlived its permission",
     ("tests", "ctl_recipes RecipesTest.test_a_flag_that_only_v2_has_selects_it"):

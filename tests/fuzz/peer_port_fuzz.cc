@@ -89,6 +89,14 @@ std::string posted_message(Rng& rng) {
   return peer_request("POST /raft", body, rng.chance(1, 4) ? "9" : "2");
 }
 
+std::string posted_batch(Rng& rng) {
+  std::string body;
+  for (auto left = rng.below(4); left > 0; --left) {
+    body = peer::message_frame(std::move(body), random_message(rng));
+  }
+  return peer_request("POST /raft/batch", body);
+}
+
 std::string posted_snapshot(Rng& rng) {
   std::string message;
   peer::append_message(random_snapshot_message(rng), "{}", message);
@@ -117,6 +125,8 @@ std::string some_peer_request(Rng& rng) {
     case 6:
     case 7:
       return posted_snapshot(rng);
+    case 8:
+      return posted_batch(rng);
     default:
       return posted_message(rng);
   }

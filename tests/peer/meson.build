@@ -6,6 +6,7 @@ test(
     'peer_headers_test.cc',
     'leader_wire_test.cc',
     'message_codec_test.cc',
+    'post_sender_test.cc',
     'send_queue_test.cc',
     'traffic_test.cc',
     'transport_test.cc',

@@ -95,3 +95,15 @@ TEST_CASE("old proposals are dropped and free their space, and all other message
   CHECK(drained(queue) == std::vector<std::uint64_t>{3, 1, 4, 5});
   CHECK_FALSE(queue.drop_proposals(second(9)));
 }
+
+TEST_CASE("a lower limit drops the oldest messages of each kind") {
+  SendQueue queue;
+  for (std::uint64_t i = 1; i <= 3; ++i) {
+    CHECK(queue.push(numbered(MessageType::propose, i)));
+    CHECK(queue.push(numbered(MessageType::append_response, 10 + i)));
+  }
+  CHECK_FALSE(queue.limit_messages(3));
+  CHECK(queue.limit_messages(1));
+  CHECK_FALSE(queue.push(numbered(MessageType::propose, 4)));
+  CHECK(drained(queue) == std::vector<std::uint64_t>{13, 3});
+}

@@ -124,6 +124,7 @@ process_tests = {
   'faults/v2_faults' : {'args' : with_ctl, 'timeout' : 180},
   'faults/wrong_files' : {'timeout' : 300},
   'cluster/large_history' : {'timeout' : 180, 'suite' : 'release'},
+  'cluster/distant_member' : {'timeout' : 180, 'suite' : 'release'},
   'cluster/slow_link' : {'timeout' : 300, 'suite' : 'release'},
   'faults/flipped_bit' : {'args' : with_ctl},
   'healing/auto_promote' : {'timeout' : 180},

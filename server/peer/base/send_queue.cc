@@ -83,6 +83,14 @@ bool SendQueue::drop_proposals(Instant pushed_before) {
   return std::erase_if(others_, is_dropped) > 0;
 }
 
+bool SendQueue::limit_messages(std::size_t count) {
+  const std::size_t before = size();
+  limits_.messages = count;
+  while (urgent_.size() > count) urgent_.pop_front();
+  for (; others_.size() > count; others_.pop_front()) count_out(others_.front().message);
+  return size() < before;
+}
+
 void SendQueue::count_out(const raft::Message& message) {
   const std::size_t bytes = size_of(message);
   ENSURE(bytes <= bytes_);

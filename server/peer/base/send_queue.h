@@ -45,6 +45,8 @@ class SendQueue {
   [[nodiscard]] std::optional<raft::Message> pop_other();
   // Drops the proposals that were pushed before that time. True if there were any.
   [[nodiscard]] bool drop_proposals(Instant pushed_before);
+  // Changes Limits::messages, and drops the oldest messages beyond it. True if there were any.
+  [[nodiscard]] bool limit_messages(std::size_t count);
   void clear();
 
   [[nodiscard]] bool is_empty() const { return urgent_.empty() && others_.empty(); }

@@ -1,4 +1,4 @@
-// POST /raft: one message that was too large for a stream, or had no stream.
+// POST /raft and /raft/batch: messages that were too large for a stream, or had no stream.
 #pragma once
 
 #include "server/net/http.h"

@@ -38,7 +38,7 @@ net::ResponderPtr open_times(const net::RequestHead& head, net::ExchangePtr exch
 
 net::ResponderPtr RaftHandlers::open(const net::RequestHead& head, net::ExchangePtr exchange) {
   if (head.path.starts_with(kStreamPath)) return open_stream(head, std::move(exchange));
-  if (head.path == "/raft" || head.path == "/raft/snapshot") {
+  if (head.path == "/raft" || head.path == kBatchPath || head.path == "/raft/snapshot") {
     return open_post(head, std::move(exchange));
   }
   if (is_question(head.path)) {
@@ -134,7 +134,7 @@ net::ResponderPtr RaftHandlers::open_post(const net::RequestHead& head, net::Exc
       peer->set_backend_format(backend_format_of(*head.headers));
     }
   }
-  if (head.path == "/raft") return open_message(head, std::move(exchange), transport_);
+  if (head.path != "/raft/snapshot") return open_message(head, std::move(exchange), transport_);
   const bool is_sqlite = head.headers->find("content-type") == kSqliteType;
   return open_snapshot(std::move(exchange), transport_,
                        is_sqlite ? replica::SnapshotFormat::sqlite : replica::SnapshotFormat::etcd);

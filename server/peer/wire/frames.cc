@@ -21,6 +21,8 @@ Index last_index(const raft::Message& message) {
   return message.entries.empty() ? message.index : message.entries.back().index;
 }
 
+}  // namespace
+
 std::string message_frame(std::string start, const raft::Message& message) {
   const std::size_t at = start.size();
   start.append(kNumberBytes, '\0');
@@ -28,8 +30,6 @@ std::string message_frame(std::string start, const raft::Message& message) {
   put_big_endian<std::uint64_t>(start.size() - at - kNumberBytes, start.data() + at);
   return start;
 }
-
-}  // namespace
 
 std::string sign_of_life(StreamKind kind) {
   if (kind == StreamKind::append) return {kSignOfLife};

@@ -27,6 +27,8 @@ namespace quorate::peer {
 
 enum class StreamKind : std::uint8_t { append, message };
 
+// Returns `start`, followed by the message's size and bytes.
+[[nodiscard]] std::string message_frame(std::string start, const raft::Message& message);
 // A keepalive frame. The receiver closes a stream that is silent for some seconds.
 [[nodiscard]] std::string sign_of_life(StreamKind kind);
 
@@ -52,6 +54,7 @@ class FrameReader {
   FrameReader(StreamKind kind, MemberId from, MemberId to) : kind_{kind}, from_{from}, to_{to} {}
   // Nothing can be read after an error.
   [[nodiscard]] Status read(std::string_view bytes, FunctionRef<void(raft::Message)> take);
+  [[nodiscard]] bool is_between_frames() const { return part_ == first_part() && input_.empty(); }
 
  private:
   enum class Part : std::uint8_t { kind, message_size, message, count, entry_size, entry, commit };

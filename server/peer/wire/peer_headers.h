@@ -29,6 +29,10 @@ struct Identity {
 };
 inline constexpr const char* kProcess = "x-quorate-process";
 inline constexpr const char* kBackendFormat = "X-Quorate-Table-Format";
+// Our extension of POST /raft: the body has several messages, framed as on the stream "message". A
+// member offers it with the header, in each response that accepts a message.
+inline constexpr const char* kBatchPath = "/raft/batch";
+inline constexpr const char* kAcceptsBatches = "x-quorate-accepts-batches";
 
 // Whether "3.5.1" is at least "3.4.0". Releases of one minor version always work together, so only
 // the first two numbers count. False for a malformed version.

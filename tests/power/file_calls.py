@@ -5,11 +5,11 @@ A call reads like "sync /data/m/member/table.db". Its verb is sync, writeback, r
 
 import contextlib
 import socket
-import subprocess
 import threading
 from collections.abc import Callable
 from pathlib import Path
 
+from support.preload import build_library
 from support.vm.image import Image
 from support.vm.network import HOST
 
@@ -18,10 +18,9 @@ _PORT = 7000
 
 
 def add_preload(image: Image) -> None:
-    library = image.tree / "lib" / "file_calls.so"
-    library.parent.mkdir(exist_ok=True)
-    subprocess.run(["cc", "-shared", "-fPIC", "-O1", f'-DHOST="{HOST}"', f"-DPORT={_PORT}",
-                    Path(__file__).with_suffix(".c"), "-o", library], check=True)
+    folder = image.tree / "lib"
+    folder.mkdir(exist_ok=True)
+    build_library(Path(__file__).with_suffix(".c"), folder, f'-DHOST="{HOST}"', f"-DPORT={_PORT}")
 
 
 def listen(on_call: Callable[[str], bool]) -> None:

@@ -13,7 +13,7 @@ from typing import Any
 
 from overload import wire
 from soak.checks.history import History
-from soak.hardware import Hardware, build_library
+from soak.hardware import SOURCE, Hardware
 from soak.machine import Machine
 from soak.pki import SERVICE, Pki
 from soak.switch import Switch
@@ -22,6 +22,7 @@ from support.cluster_network import make_networks
 from support.container_hosts import Hosts
 from support.ctl import endpoints, run_ctl
 from support.object_store import KEY_ID, SECRET, Proxy, Store
+from support.preload import build_library
 
 Json = dict[str, Any]
 
@@ -57,7 +58,7 @@ class Deployment:
         make_networks()
         self._hosts = Hosts(directory)
         self.switch = Switch(directory) if "delay" in kinds else None
-        library = build_library(directory)
+        library = build_library(SOURCE, directory)
         self.pki = Pki(directory / "tls", NAMES, Hardware(library, "ca"))
         self.store = Store()
         self.store.ask("PUT", "/backups")

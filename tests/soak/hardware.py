@@ -2,17 +2,10 @@
 
 import os
 import struct
-import subprocess
 from pathlib import Path
 
+SOURCE = Path(__file__).with_name("bad_hardware.c")
 SETTINGS = ("clock_seconds", "sync_milliseconds", "syncs_fail", "writes_fail", "reads_fail")
-
-
-def build_library(directory: Path) -> Path:
-    library = directory / "bad_hardware.so"
-    subprocess.run(["cc", "-shared", "-fPIC", "-O1", Path(__file__).with_name("bad_hardware.c"),
-                    "-o", library, "-ldl"], check=True)
-    return library
 
 
 class Hardware:

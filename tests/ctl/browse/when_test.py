@@ -1,13 +1,13 @@
 """log lists the changes with their times, and the commands take a time for a revision."""
 
 import datetime
-import os
-import subprocess
 import tempfile
 import time
+from pathlib import Path
 
 from browse_case import BrowseCase
 from support.cases.shared_server import main
+from support.preload import build_library, preloading
 from support.waiting import wait_for
 
 
@@ -159,12 +159,10 @@ class UndoByTime(WhenCase):
     def test_the_clock_of_the_client_does_not_matter(self):
         self.put("clock/key")
         pasted = self.json("log", "clock/")["changes"][0]["time"]
-        source = os.path.join(os.path.dirname(__file__), "wrong_clock.c")
-        library = os.path.join(self.enterContext(tempfile.TemporaryDirectory()), "clock.so")
-        self.environment.update(LD_PRELOAD=library, ASAN_OPTIONS="verify_asan_link_order=0")
+        source = Path(__file__).with_name("wrong_clock.c")
+        folder = self.enterContext(tempfile.TemporaryDirectory())
         for offset in (-600, 600):
-            subprocess.run(["cc", "-shared", "-fPIC", f"-DOFFSET={offset}", source, "-o", library],
-                           check=True)
+            self.environment.update(preloading(build_library(source, folder, f"-DOFFSET={offset}")))
             for moment in ("now", pasted):
                 plan = self.json("undo", "--to-time", moment, "clock/", "--dry-run")
                 self.assertEqual((plan["to_revision"], plan["planned"]), (self.revision(), 0))

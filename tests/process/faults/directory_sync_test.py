@@ -1,36 +1,34 @@
 """A full disk refuses to sync a directory. The server waits, and loses nothing."""
 
 import concurrent.futures
-import contextlib
 import os
-import subprocess
+from pathlib import Path
 
 from support.cases.member_case import MemberCase, main
-from support.slow_disk import is_held, is_strace_allowed
+from support.cluster import form
+from support.preload import build_library, preloading
 from support.waiting import wait_for
 
 
 class DirectorySync(MemberCase):
     def setUp(self):
         super().setUp()
-        if not is_strace_allowed():
-            self.skipTest("needs strace")
-        self.server = self.single("--wal-segment-bytes=1048576")
+        library = build_library(Path(__file__).with_name("full_directory.c"), self.directory)
+        self.link = Path(self.directory, "full")
+        [self.server] = form([self.member("a", "--wal-segment-bytes=1048576")])
+        self.server.environment = {**preloading(library), "FULL_DIRECTORY": str(self.link)}
+        self.server.start()
 
     def refuse_syncs(self, directory, until_line, work):
         """Runs `work` meanwhile, and returns its result."""
-        path = os.path.realpath(os.path.join(self.server.directory, directory))
-        pid = self.server.process.pid
-        with concurrent.futures.ThreadPoolExecutor(1) as pool, contextlib.ExitStack() as stack:
-            tracer = subprocess.Popen(
-                ["strace", "-f", "-qq", "-o", os.devnull, "-P", path, "-e", "trace=fsync",
-                 "-e", "inject=fsync:error=ENOSPC", "-p", str(pid)])
-            stack.callback(tracer.wait)
-            stack.callback(tracer.terminate)
-            wait_for("strace holds every thread", lambda: is_held(pid))
+        self.link.symlink_to(Path(self.server.directory, directory))
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
             result = pool.submit(work)
-            wait_for(until_line, lambda: self.server.check_alive()
-                     or until_line in self.server.log())
+            try:
+                wait_for(until_line, lambda: self.server.check_alive()
+                         or until_line in self.server.log())
+            finally:
+                self.link.unlink()
         return result.result()
 
     def check_survives_a_kill(self):

@@ -6,8 +6,9 @@ import json
 import os
 import signal
 import sqlite3
-import subprocess
+from pathlib import Path
 
+from support.preload import build_library, preloading
 from support.server import Server
 from support.waiting import Wrong, wait_for
 from sweep.client import Failure
@@ -21,10 +22,7 @@ SIGNS_OF_BUGS = ("broken invariant", "terminate called", "Sanitizer")
 
 
 def build_failing_read(directory):
-    library = os.path.join(directory, "failing_read.so")
-    source = os.path.join(os.path.dirname(__file__), "failing_read.c")
-    subprocess.run(["cc", "-shared", "-fPIC", source, "-o", library, "-ldl"], check=True)
-    return library
+    return build_library(Path(__file__).with_name("failing_read.c"), directory)
 
 
 class Machine(Server):
@@ -72,10 +70,9 @@ class Machine(Server):
             return
         page = case.page
         self.environment = {
-            "LD_PRELOAD": self.options.failing_read, "FAILING_TRIGGER": self.trigger,
+            **preloading(self.options.failing_read), "FAILING_TRIGGER": self.trigger,
             "FAILING_FILE": self.path(page.file),
             "FAILING_OFFSET": str(page.offset + len(page.content) // 2),
-            "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0",
             **({"FAILING_MAP": "1"} if page.file == INDEX else {})}
 
     def inject(self, case):

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <numeric>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,9 +32,12 @@ class Values {
 };
 
 // Visits 0..count-1 once each, in a scattered order: steps by a number prime to the count.
-[[nodiscard]] inline std::uint64_t scattered(std::uint64_t position, std::uint64_t count) {
-  return position * 618'033'989u % count;
+[[nodiscard]] constexpr std::uint64_t scattered(std::uint64_t position, std::uint64_t count) {
+  std::uint64_t step = 618'033'989;
+  while (std::gcd(step, count) != 1) ++step;
+  return position * step % count;
 }
+static_assert(scattered(1, 23) != scattered(0, 23), "23 divides the first step");
 
 // Returns the first field with this number, or an empty field.
 [[nodiscard]] wire::Reader::Field field_of(std::string_view message, std::uint32_t number);

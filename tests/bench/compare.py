@@ -29,6 +29,7 @@ import server_rows
 import size_page
 import size_rows
 import zone_rows
+from path_options import add_paths, program
 from results import Results
 from scenario import Effort, Runner, Scenario
 from servers import Contender, Failure
@@ -43,6 +44,7 @@ EXAMPLES = """examples:
   scripts/bench --only defrag --write           measure and publish only the defragmentation
   scripts/bench --only "v2 on" --write          the same for v2, with an etcd before 3.6
   scripts/bench --costs                         CPU time, disk writes and zones: 13 minutes
+  scripts/bench --only cadence                  the costs with a compaction every 5 min: 20 minutes
   scripts/bench --only "puts, 300" --quick      a first look at some rows
   scripts/bench --baseline /tmp/quorate-before  did a change cost speed? two minutes
   scripts/bench --long-run --help               an hour of Kubernetes' load, with verdicts
@@ -52,12 +54,14 @@ EXAMPLES = """examples:
 
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/bench", description=__doc__.splitlines()[0],
-                                     epilog=EXAMPLES,
+                                     usage="%(prog)s [options]", epilog=EXAMPLES,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
-    add("--etcd", metavar="PATH", help="the etcd to compare with; default: Debian's")
-    add("--etcdctl", metavar="PATH", help="default: the one beside that etcd, or else Debian's")
-    add("--baseline", metavar="PATH", help="compare with this quorate instead, on the chief rows")
+    add("--etcd", metavar="PATH", type=program, help="the etcd to compare with; default: Debian's")
+    add("--etcdctl", metavar="PATH", type=program,
+        help="default: the one beside that etcd, or else Debian's")
+    add("--baseline", metavar="PATH", type=program,
+        help="compare with this quorate instead, on the chief rows")
     add("--only", metavar="WORDS", action="append",
         help="the rows with these words in their name or section; may be repeated")
     add("--runs", type=int, metavar="N", help="of each row; default: 2 to 7")
@@ -70,11 +74,8 @@ def parse_options() -> argparse.Namespace:
         help='the store of --only "large cluster", on each of three members; default: %(default)s')
     add("--write", action="store_true", help="update README.md, docs/performance.md and the chart")
     add("--from", dest="saved", type=Path, metavar="JSON", help="show these earlier results")
-    for name in ("quorate", "quoratectl", "load"):
-        add(f"--{name}", metavar="PATH", required=True, help="scripts/bench builds one")
-    add("--dir", type=Path, required=True,
-        help="for data and results; scripts/bench gives build/bench. Rows of disk writes need a "
-        "block device without other writers")
+    add_paths(parser, "for data and results; default: build/bench. Rows of disk writes need a "
+              "block device without other writers")
     options = parser.parse_args()
     if options.write and (options.quick or options.baseline or options.random_pods):
         parser.error("--write needs a full comparison with etcd: "
@@ -127,10 +128,12 @@ def contenders_of(options: argparse.Namespace) -> list[Contender]:
     if options.baseline:
         return [quorate("before", options.baseline, options.baseline),
                 quorate("after", options.quorate, options.quorate)]
-    release = re.search(r"Quorate Version: ([\d.]+)", output_of(options.quorate, "--version"))
+    release = re.search(r"Quorate Version: ([\d.]+)\+?([0-9a-f]*)",
+                        output_of(options.quorate, "--version"))
     if not release:
         sys.exit(f"{options.quorate} does not say which Quorate it is")
-    version = f"Quorate {release[1]} at commit {commit()}"
+    own = commit()  # --quorate may name a program of another commit
+    version = f"Quorate {release[1]} at commit {own if own.startswith(release[2]) else release[2]}"
     return [etcd_of(options), quorate("Quorate", version, options.quorate)]
 
 

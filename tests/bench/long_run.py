@@ -24,6 +24,7 @@ from typing import Any
 
 from long_checks import Period, Record, checks_of
 from machine import IdleShare
+from path_options import add_paths, program
 from pod_rows import FIXED_RATE, USUAL, Pods
 from scenario import Bench, Effort, Outcome
 from servers import PROBE, TIMEOUT, Cluster, Contender, Failure, Member, wait_for
@@ -36,16 +37,15 @@ HEAD = ("minute  updates/s  p99 ms  max ms  disk p99 ms  machine stall ms  CPU i
 
 
 def parse_options() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="scripts/bench --long-run",
+    parser = argparse.ArgumentParser(prog="scripts/bench --long-run", usage="%(prog)s [options]",
                                      description=__doc__.splitlines()[0])
     add = parser.add_argument
     add("--minutes", type=float, default=60, help="after the pods are created; default: 60")
     add("--gigabytes", type=float, default=5, help="of pods, without their history; default: 5")
     add("--rate", type=int, default=FIXED_RATE, help="pod updates a second; default: %(default)s")
-    add("--etcd", metavar="PATH", help="run this etcd instead, to see what the machine causes")
-    for name in ("quorate", "quoratectl", "load"):
-        add(f"--{name}", metavar="PATH", required=True, help="scripts/bench builds one")
-    add("--dir", type=Path, required=True, help="for the data; scripts/bench gives build/bench")
+    add("--etcd", metavar="PATH", type=program,
+        help="run this etcd instead, to see what the machine causes")
+    add_paths(parser, "for the data; default: build/bench")
     options = parser.parse_args()
     if options.minutes < 0.5 or options.gigabytes < 0.001 or options.rate < 1:
         parser.error("give at least --minutes 0.5, --gigabytes 0.001 and --rate 1")

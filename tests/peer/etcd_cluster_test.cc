@@ -72,6 +72,7 @@ class Mixed {
     CHECK(loop.run_until([&] { return is_done.load(); }));
     thread.join();
     CAPTURE(result.err);
+    CAPTURE(etcds[through.front()].log());
     CHECK(result.status == 0);
     return result;
   }
@@ -96,7 +97,10 @@ TEST_CASE("a member takes part among members of etcd, as follower and as leader"
   if (!has_etcd()) return;
   Mixed cluster;
   REQUIRE(cluster.loop.run_until([&] { return cluster.member->node().leader() != MemberId{}; }));
-  CHECK(cluster.etcdctl({"put", "first", "1"}, {0, 1, 2}).out == "OK\n");
+  // Each etcd must have stored its first entries before it is killed. Ours are only placeholders.
+  for (std::size_t each = 0; each < cluster.etcds.size(); ++each) {
+    CHECK(cluster.etcdctl({"put", "first", "1"}, {each}).out == "OK\n");
+  }
   REQUIRE(cluster.loop.run_until([&] { return cluster.member->has_applied("first"); }));
 
   // A majority is three of four. With one etcd killed, every write needs our member.

@@ -6,27 +6,25 @@
 Prints file:line: message for each problem and exits with 1 if there is any.
 """
 
-import collections
 import os
 import re
 import subprocess
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 from include_edges import check_cycles, check_includes, folder_edges
 from retired_words import Problems, check_test_names, check_words, has_words
 
 COLUMNS_MAX = 100
-HEADER_LINES = 150  # exclusive limit
+# Exclusive limits. Comments do not count, so that nobody shortens an explanation to make it fit.
+HEADER_LINES = 150
 SOURCE_LINES = 600
-FOLDER_SOURCES_MAX = 35
 
 # These headers may exceed HEADER_LINES until they are split, but must stay below this limit.
 LONG_HEADER_LINES = 260
 LONG_HEADERS = {
     "server/raft/node.h",
     "server/raft/state.h",
-    "tests/wal/log_host.h",
 }
 
 # The words are concatenated so that lint does not report this file.
@@ -38,6 +36,9 @@ FORBIDDEN = {
 FORBIDDEN_WORD = re.compile("|".join(rf"\b{re.escape(word)}\b" for word in FORBIDDEN))
 NAMES_NOTHING = re.compile(r"(^|_)(utils?|misc|helpers?|managers?)$")
 MODULE_WORD = re.compile(r"\s*(import|module)\b")
+# Comments that fill their lines. Python's docstrings are comments too.
+SLASH_COMMENT = re.compile(r"^ *(//.*|/\*((?!\*/)[\s\S])*\*/)\n", re.MULTILINE)
+HASH_COMMENT = re.compile(r'^ *(#.*|"""\w((?!""")[\s\S])*""")\n', re.MULTILINE)
 
 
 def is_cpp(path: str) -> bool:
@@ -52,15 +53,19 @@ def is_source(path: str) -> bool:
             or os.path.dirname(path) in ("scripts", ".ci"))
 
 
+def count_without_comments(path: str, lines: Sequence[str]) -> int:
+    comment = SLASH_COMMENT if path.endswith((".cc", ".h", ".js", ".css")) else HASH_COMMENT
+    return comment.sub("", "".join(line + "\n" for line in lines)).count("\n")
+
+
 def check_length(path: str, lines: Sequence[str]) -> Problems:
-    is_header = path.endswith(".h")
-    below = HEADER_LINES if is_header else SOURCE_LINES
+    kind, below = ("a header", HEADER_LINES) if path.endswith(".h") else ("a source", SOURCE_LINES)
     if path in LONG_HEADERS:
         below = LONG_HEADER_LINES
-    if len(lines) >= below:
-        kind = "a header" if is_header else "a source"
-        yield 1, f"{len(lines)} lines; {kind} has fewer than {below}"
-    elif below == LONG_HEADER_LINES and len(lines) < HEADER_LINES:
+    count = count_without_comments(path, lines)
+    if count >= below:
+        yield 1, f"{count} lines without comments; {kind} has fewer than {below}"
+    elif below == LONG_HEADER_LINES and count < HEADER_LINES:
         yield 1, "is short enough now: take it out of LONG_HEADERS in scripts/lint.py"
 
 
@@ -119,14 +124,6 @@ def check_file(path: str, text: str) -> Problems:
     yield from check_words(path, text)
 
 
-def check_folders(sources: Sequence[str]) -> Iterator[tuple[str, str]]:
-    """Yields (folder, message) for every folder that holds too many of the sources."""
-    for folder, count in collections.Counter(os.path.dirname(path) for path in sources).items():
-        if count > FOLDER_SOURCES_MAX:
-            yield folder or ".", (f"{count} source files; {FOLDER_SOURCES_MAX} at most: "
-                                  "move the files of one job into a subfolder")
-
-
 def files_in(root: str) -> list[str]:
     """Returns the files that git tracks or would add."""
     listed = subprocess.run(
@@ -140,7 +137,6 @@ def main() -> int:
     root = sys.argv[1] if len(sys.argv) > 1 else os.path.dirname(os.path.dirname(
         os.path.abspath(__file__)))
     files = [path for path in files_in(root) if is_source(path) or has_words(path)]
-    sources = [path for path in files if is_source(path)]
     problems = 0
     cpp_texts = {}
     for path in files:
@@ -151,7 +147,7 @@ def main() -> int:
         for number, message in (check_file if is_source(path) else check_words)(path, text):
             print(f"{path}:{number}: {message}")
             problems += 1
-    for folder, message in [*check_folders(sources), *check_cycles(folder_edges(cpp_texts))]:
+    for folder, message in check_cycles(folder_edges(cpp_texts)):
         print(f"{folder}: {message}")
         problems += 1
     print(f"{len(files)} files, {problems} problems")

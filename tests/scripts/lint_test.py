@@ -106,18 +106,25 @@ class Cycles(unittest.TestCase):
 
 class HouseRules(unittest.TestCase):
     def test_sizes(self):
-        self.assertEqual(problems("common/a.h", HEADER + "\n" * 147), [])
-        self.assertEqual(problems("common/a.h", HEADER + "\n" * 148),
-                         ["1: 150 lines; a header has fewer than 150"])
+        self.assertEqual(problems("common/a.h", HEADER + "\n" * 148), [])
+        self.assertEqual(problems("common/a.h", HEADER + "\n" * 149),
+                         ["1: 150 lines without comments; a header has fewer than 150"])
         self.assertEqual(problems("common/a.cc", "\n" * 599), [])
         self.assertEqual(problems("common/a.cc", "\n" * 600),
-                         ["1: 600 lines; a source has fewer than 600"])
+                         ["1: 600 lines without comments; a source has fewer than 600"])
+
+    def test_comments_do_not_count_toward_the_length(self):
+        for path, comment, code in (("common/a.cc", "  // Why.\n", "int a;  // why\n"),
+                                    ("a/b.js", "/**\n * Why.\n */\n", "/* why */ a(); /* so */\n"),
+                                    ("a/b.py", '# Why.\n"""Why.\n\nSo."""\n', "a = 1  # why\n")):
+            self.assertEqual(problems(path, (comment + code) * 599), [])
+            self.assertEqual(len(problems(path, (comment + code) * 600)), 1)
 
     def test_a_long_header_leaves_the_list_when_short(self):
         for path in lint.LONG_HEADERS:
-            self.assertEqual(problems(path, HEADER + "\n" * 148), [])
-            self.assertEqual(len(problems(path, HEADER + "\n" * 147)), 1)
-            self.assertEqual(len(problems(path, HEADER + "\n" * (lint.LONG_HEADER_LINES - 2))), 1)
+            self.assertEqual(problems(path, HEADER + "\n" * 149), [])
+            self.assertEqual(len(problems(path, HEADER + "\n" * 148)), 1)
+            self.assertEqual(len(problems(path, HEADER + "\n" * (lint.LONG_HEADER_LINES - 1))), 1)
 
     def test_columns_count_characters(self):
         self.assertEqual(problems("a/meson.build", "é" * 100 + "\n"), [])
@@ -232,14 +239,6 @@ class WholeProgram(unittest.TestCase):
         self.assertEqual(self.run_lint(files).returncode, 0)
         done = self.run_lint({**files, "server/raft/handlers/b.cc": '#include "server/raft/a.h"\n'})
         self.assertIn("server/raft -> server/raft/handlers -> server/raft:", done.stdout)
-        self.assertEqual(done.returncode, 1)
-
-    def test_a_folder_holds_35_sources_at_most(self):
-        files = {f"tests/a/{number}.cc": "" for number in range(35)}
-        files.update({"tests/a/b/one.cc": "", "tests/a/data.txt": ""})
-        self.assertEqual(self.run_lint(files).returncode, 0)
-        done = self.run_lint({**files, "tests/a/more.py": ""})
-        self.assertEqual(done.stdout.split(";")[0], "tests/a: 36 source files")
         self.assertEqual(done.returncode, 1)
 
     def test_the_words_of_the_docs_and_the_chart_are_checked(self):

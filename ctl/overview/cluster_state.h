@@ -90,6 +90,9 @@ struct MemberState {
   std::int64_t quota = 0;  // 0: none, or not known
   bool compacts_by_size = false;
   bool is_full_of_live_data = false;  // only a leader that compacts by size knows
+  std::string history_limit{};        // "quota", "memory" or "disk"; empty: none, or not known
+  std::int64_t gap_bytes = 0;         // the part of size_in_use that a repack would free
+  std::string repack_obstacle{};
   std::int64_t uptime_seconds = 0;
   std::int64_t clients_shed = 0;       // lately
   std::uint64_t audit_lines_lost = 0;  // since its start; 0 again after half an hour without a loss

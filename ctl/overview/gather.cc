@@ -209,6 +209,9 @@ void take_overview(const quoratepb::OverviewResponse& overview, MemberState& mem
   member.quota = overview.quota();
   member.compacts_by_size = overview.compacts_by_size();
   member.is_full_of_live_data = overview.full_of_live_data();
+  member.history_limit = overview.history_limit();
+  member.gap_bytes = overview.db_gap_bytes();
+  member.repack_obstacle = overview.repack_obstacle();
   member.uptime_seconds = overview.uptime_seconds();
   member.audit_lines_lost = overview.audit_lines_lost();
   if (!overview.certificates().empty()) member.certificates.clear();

@@ -305,6 +305,10 @@ void Backend::defragment(Callback<void(Status)> done) {
   state_->writer.defragment(std::move(done));
 }
 
+std::string Backend::repack_obstacle() const {
+  return state_->writer.repack_obstacle();
+}
+
 bool Backend::is_defragmenting() const {
   return state_->writer.is_defragmenting();
 }

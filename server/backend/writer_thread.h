@@ -56,6 +56,7 @@ class WriterThread {
   void take_over(std::string path, Callback<void(Loaded)> done);
   // See MaintenancePort.
   void defragment(Callback<void(Status)> done);
+  [[nodiscard]] const std::string& repack_obstacle() const { return repack_obstacle_; }
   [[nodiscard]] bool is_defragmenting() const { return !defragment_callers_.empty(); }
   void tick();  // call about once a second
 
@@ -137,6 +138,7 @@ class WriterThread {
   // The callers that wait. The running defragmentation began for the first `served_callers_`.
   std::vector<Callback<void(Status)>> defragment_callers_;
   std::size_t served_callers_ = 0;
+  std::string repack_obstacle_;
   bool is_housekeeping_ = false;  // do_housekeeping() is posted or running
   int idle_ticks_ = 0;
   // After a pause, this many commits do not wait. A tick without a waiting batch restores one.

@@ -30,9 +30,12 @@ class MaintenancePort {
  public:
   virtual ~MaintenancePort() = default;
   [[nodiscard]] virtual std::unique_ptr<SnapshotStream> open_snapshot() = 0;
-  // Returns the free pages to the file system, in slices between other work. Calls back on the main
-  // thread once the pages that are free now are returned, and the replica knows the new size.
+  // Repacks the backend and returns its free pages to the file system, in slices between other
+  // work. Calls back on the main thread once the space is back, and the replica knows the new size.
+  // Fails, and says why, if something prevents a worthwhile repack (repack_rule.h).
   virtual void defragment(Callback<void(Status)> done) = 0;
+  // What prevents a repack that was due or requested. Empty if nothing does.
+  [[nodiscard]] virtual std::string repack_obstacle() const { return {}; }
   // True from an I/O error in a read until a verification has read the whole file.
   [[nodiscard]] virtual bool has_failed_read() const { return false; }
   // Like BackendPort::read_resident(), for use by one other thread while this backend exists.

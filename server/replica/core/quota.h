@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <limits>
+#include <optional>
 #include <vector>
 
 #include "server/replica/core/backend_flusher.h"
@@ -48,6 +49,9 @@ class Quota {
   // The last SizeDecision::is_mostly_live, while this member measures its history.
   [[nodiscard]] bool is_mostly_live() const { return is_mostly_live_; }
   void set_mostly_live(bool is_so) { is_mostly_live_ = is_so; }
+  // The limit that bounds the history, if this member compacts by size and knows it.
+  [[nodiscard]] std::optional<Limit> history_limit() const { return history_limit_; }
+  void set_history_limit(std::optional<Limit> limit) { history_limit_ = limit; }
 
   // ---- The disk
 
@@ -76,6 +80,7 @@ class Quota {
   std::vector<PendingCommands::Entry> refused_;  // they wait until the alarm is applied
   std::deque<Waiting> waiting_;
   bool is_mostly_live_ = false;
+  std::optional<Limit> history_limit_;
   std::uint64_t disk_space_ = std::numeric_limits<std::uint64_t>::max();
 };
 

@@ -29,6 +29,9 @@ namespace quorate::replica {
 inline constexpr double kFullShare = 0.75;
 inline constexpr double kDroppedShare = 0.5;
 
+// What the history gives way to.
+enum class Limit : std::uint8_t { quota, memory, disk };
+
 struct QuotaUse {
   std::int64_t quota_bytes = 0;
   std::int64_t used_bytes = 0;

@@ -118,6 +118,7 @@ void Replica::tick() {
   thread_checker_.check();
   if (lifecycle_.is_halted()) return;
   ticks_.pass_one();
+  flusher_.track_followers();
   start_guard_.tick();
   if (!start_guard_.must_wait()) consensus_.step(raft::Tick{});
   consensus_.log_lag();
@@ -189,6 +190,7 @@ void Replica::gone(MemberId peer) {
 }
 
 void Replica::snapshot_reported(MemberId peer, bool arrived) {
+  flusher_.track_followers();
   consensus_.step(raft::SnapshotReported{peer, arrived});
 }
 

@@ -28,6 +28,11 @@ constexpr std::uint64_t kAmpleBytes = 128'000'000;
 // A compaction may wait for a slow reader, or for a later batch if it saves the index first. So
 // batches wait for a compaction only this long.
 constexpr std::uint64_t kTicksPerCompactionMax = 30;
+
+bool is_active(const raft::Node::PeerProgress& peer) {
+  return peer.state != raft::ProgressState::probe || peer.recently_active;
+}
+
 }  // namespace
 
 BackendFlusher::BackendFlusher(const Core& core, const Ports& ports, ReadPins& pins,
@@ -261,24 +266,26 @@ Index BackendFlusher::before_needed_entries() {
   if (node.role() != raft::Role::leader) acknowledged_.clear();
   for (const auto& peer : node.progress()) {
     if (is_snapshot_cheaper(peer)) continue;
+    if (!is_active(peer) && !catching_up_.contains(peer.id)) continue;
     const bool gets_snapshot = peer.state == raft::ProgressState::snapshot;
-    if (is_there(peer)) before = std::min(before, gets_snapshot ? peer.next.prev() : peer.match);
+    before = std::min(before, gets_snapshot ? peer.next.prev() : peer.match);
   }
   return before;
 }
 
 // Raft clears every follower's mark of activity once in each election timeout. That moment must not
 // cost a follower the snapshot that it has just received, which may have taken minutes.
-bool BackendFlusher::is_there(const raft::Node::PeerProgress& peer) {
+void BackendFlusher::track_followers() {
+  const raft::Node& node = core_.consensus.node();
   const std::uint64_t now = core_.ticks.now();
-  const bool is_active = peer.state != raft::ProgressState::probe || peer.recently_active;
-  if (peer.state == raft::ProgressState::snapshot) catching_up_[peer.id] = now;
-  const auto known = catching_up_.find(peer.id);
-  if (known == catching_up_.end()) return is_active;
-  if (is_active) known->second = now;
-  const bool is_gone = now - known->second > 2 * std::uint64_t{core_.config.raft.election_ticks};
-  if (is_gone || peer.match >= core_.consensus.node().applied_index()) catching_up_.erase(known);
-  return !is_gone;
+  for (const auto& peer : node.progress()) {
+    const bool catches_up =
+        peer.state == raft::ProgressState::snapshot || catching_up_.contains(peer.id);
+    if (catches_up && is_active(peer)) catching_up_[peer.id] = now;
+    if (peer.match >= node.applied_index()) catching_up_.erase(peer.id);
+  }
+  const std::uint64_t silence_max = 2 * std::uint64_t{core_.config.raft.election_ticks};
+  std::erase_if(catching_up_, [&](const auto& each) { return now - each.second > silence_max; });
 }
 
 // True if the follower has taken no entry while more was written than the whole store holds, for

@@ -36,6 +36,9 @@ class BackendFlusher {
   void end_turn();
   // Call when more of the backend is durable.
   void advanced(const BackendWritten& written);
+  // Notes which followers catch up after a snapshot. Call at each tick, and before Raft learns
+  // that a snapshot transfer has ended.
+  void track_followers();
   // Calls back when the backend has everything applied so far.
   void when_written(Callback<void()> done);
 
@@ -96,7 +99,6 @@ class BackendFlusher {
   void trim_log();
   [[nodiscard]] Index start_in_memory(Index needed) const;
   [[nodiscard]] Index before_needed_entries();
-  [[nodiscard]] bool is_there(const raft::Node::PeerProgress& peer);
   [[nodiscard]] bool is_snapshot_cheaper(const raft::Node::PeerProgress& peer);
   [[nodiscard]] bool has_later_compaction() const {
     return due_compaction_ || held_compactions_ > 0 || compaction_.has_next();

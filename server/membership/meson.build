@@ -10,6 +10,7 @@ membership_lib = static_library(
   'reconfiguration.cc',
   'rollout.cc',
   'running_cluster.cc',
+  'undialable_leader.cc',
   include_directories : root_inc,
   dependencies : [common_dep, fmt_dep, openssl_dep],
 )

@@ -51,6 +51,7 @@ class Peer {
   // Raft works as long as one of these two is true.
   [[nodiscard]] bool has_outgoing_connection() const { return message_receiver_.is_open(); }
   [[nodiscard]] bool has_incoming_connection() const { return messages_.is_attached(); }
+  [[nodiscard]] bool do_dials_fail() const { return addresses_.do_dials_fail(); }
   void count_received(std::size_t bytes) { status_.count_received(bytes); }
   void set_backend_format(std::string_view format) { status_.set_backend_format(format); }
   [[nodiscard]] std::optional<std::chrono::nanoseconds> round_trip() const {

@@ -138,7 +138,8 @@ std::vector<Transport::PeerState> Transport::peers() const {
   out.reserve(peers_.size());
   for (const auto& [id, peer] : peers_) {
     out.push_back({id, peer->status().active_since(), peer->round_trip(), peer->status().version(),
-                   peer->has_outgoing_connection(), peer->has_incoming_connection()});
+                   peer->has_outgoing_connection(), peer->has_incoming_connection(),
+                   peer->do_dials_fail()});
   }
   return out;
 }

@@ -63,6 +63,7 @@ class Transport final : public replica::PeerPort, private Reports {
     std::string version;  // empty until the member reports it
     bool has_outgoing_connection = false;
     bool has_incoming_connection = false;
+    bool do_dials_fail = false;  // see Addresses::do_dials_fail()
   };
   [[nodiscard]] std::vector<PeerState> peers() const;
 

@@ -102,6 +102,7 @@ void Cluster::tick(std::uint64_t heartbeats) {
   const bool has_rested = heartbeats <= heartbeats_at_rest() && replica_.is_at_rest();
   for (auto ticks = has_rested ? heartbeats : 1; ticks > 0; --ticks) replica_.tick();
   auto_compactor_.tick();
+  step_down_.look_at_links(transport());
 }
 
 std::uint64_t Cluster::pause() const {

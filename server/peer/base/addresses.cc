@@ -16,6 +16,7 @@ void Addresses::set(const std::vector<std::string>& urls) {
   urls_ = urls;
   clients_.clear();
   picked_ = 0;
+  failed_dials_ = 0;
   refusing_.clear();
   for (const std::string& text : urls) {
     const auto url = Url::parse(text);
@@ -46,8 +47,25 @@ void Addresses::dialed(const std::shared_ptr<http::Client>& picked, bool is_refu
   }
 }
 
+void Addresses::request_ended(const std::shared_ptr<http::Client>& picked,
+                              const Result<http::Response>& response) {
+  if (picked != pick()) return;
+  if (response) {
+    failed_dials_ = 0;
+    return;
+  }
+  // A slow response or a broken connection says nothing about the address.
+  const ConnectFailure why = response.error().connect_failure;
+  if (why == ConnectFailure::none || why == ConnectFailure::closed || why == ConnectFailure::read) {
+    return;
+  }
+  ++failed_dials_;
+  failed(picked);
+}
+
 // The other connections may still lead to the machine that has rejected the earlier attempts.
 void Addresses::stream_opened() {
+  failed_dials_ = 0;
   refusing_.clear();
   if (std::exchange(dropped_at_, std::nullopt)) drop_connections();
 }

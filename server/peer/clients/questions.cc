@@ -11,9 +11,10 @@ void Questions::ask(http::Request request, const http::Fetch::Limits& limits,
   const auto slot = open_.emplace(open_.end());
   *slot = std::make_unique<http::Fetch>(
       context_.loop, *client, std::move(request), limits,
-      [this, slot, done = std::move(done)](const Result<http::Response>& response) mutable {
+      [this, slot, client, done = std::move(done)](const Result<http::Response>& response) mutable {
         const auto ended = std::move(*slot);  // keeps the Fetch alive while it runs this callback
         open_.erase(slot);
+        addresses_.request_ended(client, response);
         done(response);
       });
 }

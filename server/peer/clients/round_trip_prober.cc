@@ -32,10 +32,12 @@ void RoundTripProber::probe() {
   const auto client = addresses_.pick();
   if (client == nullptr) return;
   const auto begun = std::chrono::steady_clock::now();
-  fetch_.emplace(
-      context_.loop, *client, http::Request{.target = "/raft/probing"},
-      http::Fetch::Limits{context_.options.probe_interval, 64 * 1024},
-      [this, begun](const Result<http::Response>& response) { responded(begun, response); });
+  fetch_.emplace(context_.loop, *client, http::Request{.target = "/raft/probing"},
+                 http::Fetch::Limits{context_.options.probe_interval, 64 * 1024},
+                 [this, client, begun](const Result<http::Response>& response) {
+                   addresses_.request_ended(client, response);
+                   responded(begun, response);
+                 });
 }
 
 void RoundTripProber::responded(EventLoop::Instant begun, const Result<http::Response>& response) {

@@ -19,6 +19,12 @@ void LeaderTransfer::move_to(MemberId to, Done done) {
   waiting_.push_back({to, core_.ticks.deadline(), std::move(done)});
 }
 
+void LeaderTransfer::ask_for_leadership() {
+  core_.thread.check();
+  if (core_.lifecycle.is_stopped() || core_.lifecycle.is_halted()) return;
+  core_.consensus.step(raft::TransferAsked{core_.config.id});
+}
+
 void LeaderTransfer::end_turn() {
   if (waiting_.empty()) return;
   for (auto& each : std::exchange(waiting_, {})) {

@@ -1,4 +1,4 @@
-// Leadership transfers that an operator has requested.
+// Leadership transfers that an operator or this member has requested.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +17,8 @@ class LeaderTransfer {
 
   // Calls back when `to` leads, or with an error after the request timeout.
   void move_to(MemberId to, Done done);
+  // Asks the leader to transfer the leadership to this follower. There is no response.
+  void ask_for_leadership();
   // Responds to the callers whose transfer has succeeded or timed out.
   void end_turn();
   void stop(const Error& error);

@@ -1,6 +1,6 @@
 // Transfers leadership when the leader is about to stop, or its disk is bad. Otherwise the cluster
 // would accept no writes until the followers had timed out and elected a new leader, or could add
-// no member.
+// no member. Also moves the leadership away from a member that others cannot dial.
 #pragma once
 
 #include <chrono>
@@ -8,6 +8,7 @@
 
 #include "common/clock.h"
 #include "common/log/log.h"
+#include "server/membership/undialable_leader.h"
 #include "server/net/loop/timer_wheel.h"
 #include "server/replica/replica.h"
 #include "server/runtime/peers.h"
@@ -26,7 +27,8 @@ class LeaderStepDown {
         timers_{timers},
         clock_{clock},
         election_timeout_{election_timeout},
-        log_{std::move(log)} {}
+        log_{std::move(log)},
+        undialable_{replica.config().id, election_timeout} {}
 
   // Call repeatedly while this member stops, because it may become the leader meanwhile. Returns
   // false while a leadership transfer is under way, for at most one election timeout, and for a
@@ -36,10 +38,14 @@ class LeaderStepDown {
   // finishing one. A full disk refuses puts: see docs/limits.md.
   void look_at_disk(std::chrono::nanoseconds log_waits, bool is_full);
   // Call from time to time while the backend is corrupt: this member can send no snapshot.
-  void backend_is_corrupt() { give_way("the backend is corrupt; transferring leadership", {}); }
+  void backend_is_corrupt();
+  // Call at each tick, on followers too.
+  void look_at_links(const peer::Transport& transport);
 
  private:
   void give_way(const char* message, std::chrono::nanoseconds log_waits);
+  void transfer_to(MemberId heir);
+  [[nodiscard]] bool can_lead() const;
 
   replica::Replica& replica_;
   const Peers& peers_;
@@ -47,7 +53,9 @@ class LeaderStepDown {
   const Clock& clock_;
   std::chrono::nanoseconds election_timeout_;
   Log log_;
-  net::Timer timeout_;  // armed during a transfer that before_stop() started
+  membership::UndialableLeader undialable_;
+  Clock::Steady unfit_until_{};  // a while after this member last had a reason not to lead
+  net::Timer timeout_;           // armed during a transfer that before_stop() started
   int transfers_before_stop_ = 0;
   Clock::Steady forwards_until_{};
   std::optional<Clock::Steady> last_transfer_;

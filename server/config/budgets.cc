@@ -25,7 +25,9 @@ Budgets budgets_for(std::uint64_t memory_bytes, std::uint64_t request_bytes_max)
           .inflight = share(64, 64 * kMiB),
           .events = share(32, 16 * kMiB),
           // The backlog waits for the archive, and must fit.
-          .archive = for_writes(8, 32 * kMiB, 128 * kMiB)};
+          .archive = for_writes(8, 32 * kMiB, 128 * kMiB),
+          // The member itself needs 64 MiB, and its clients keep a quarter.
+          .index = (std::min(memory, kMiB << 30) - 64 * kMiB) / 4 * 3};
 }
 
 }  // namespace quorate::config

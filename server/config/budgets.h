@@ -16,6 +16,7 @@ struct Budgets {
   std::uint64_t inflight = 0;     // entries on their way to or from one member
   std::uint64_t events = 0;       // the newest ones, for watches
   std::uint64_t archive = 0;      // changes that wait for the disk of a continuous backup
+  std::uint64_t index = 0;        // keys, their history and v2, with compaction by size
 };
 
 // The budgets for clients always have space for a request of `request_bytes_max`.

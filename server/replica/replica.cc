@@ -160,7 +160,7 @@ void Replica::flush() {
   history_check_.end_turn();
   watches_.end_turn();
   // Members and writers come before a watcher that lags.
-  if (installer_.is_waiting() || quota_.is_awaited()) watches_.release_compaction();
+  if (installer_.is_waiting() || quota_.is_pressing()) watches_.release_compaction();
   if (!installer_.is_busy()) flusher_.end_turn();
   apply_loop_.end_turn();
   if (apply_loop_.waiting() == 0) installer_.end_turn();

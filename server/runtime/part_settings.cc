@@ -114,7 +114,8 @@ replica::Config replica_config(const config::Config& config, const wal::Identity
   out.unflushed_bytes_max = config.budgets.backlog;
   out.event_bytes_max = config.budgets.events;
   out.quota_bytes = config.storage.quota_backend_bytes;
-  out.compacts_by_size = config.compaction.is_by_size && out.quota_bytes >= 0;
+  out.compacts_by_size = config.compaction.is_by_size;
+  out.index_bytes_max = static_cast<std::int64_t>(config.budgets.index);
   out.election_timeout = duration_cast<milliseconds>(config.raft.election_timeout);
   out.lease_ttl_min = lease::shortest_ttl(
       out.election_timeout, duration_cast<milliseconds>(config.raft.heartbeat_interval));
@@ -156,6 +157,7 @@ void say_budgets(const config::Config& config, const Log& log) {
             {"inflight-bytes", budgets.inflight},
             {"event-bytes", budgets.events},
             {"archive-bytes", budgets.archive},
+            {"index-bytes", budgets.index},
             {"client-threads", client_threads(config)},
             {"reader-threads", reader_count(config)}});
 }

@@ -167,7 +167,6 @@ TEST_CASE("a number in an unlikely unit or base gets a warning") {
   CHECK(warns(try_load({"--quota-backend-bytes=8"}), "The unit is bytes"));
   CHECK(warns(try_load({"--heartbeat-interval=1", "--election-timeout=5"}), "milliseconds"));
   CHECK(warns(try_load({"--auto-compaction-retention=10000"}), "The unit is hours"));
-  CHECK(warns(try_load({"--auto-compaction-mode=size", "--quota-backend-bytes=-1"}), "no effect"));
   CHECK(warns(try_load({"--max-request-bytes=0"}), "allows no write"));
   CHECK(warns(try_load({"--metrics=extended"}), "'extensive'"));
   CHECK(warns(try_load({}, {"ETCD_NAME=\"a\""}), "quotes"));

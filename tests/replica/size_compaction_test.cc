@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include "common/rng.h"
+#include "server/replica/base/errors.h"
 #include "server/replica/storage/history_walk.h"
 #include "tests/common/test_seed.h"
 #include "tests/replica/hand_member.h"
@@ -14,25 +15,48 @@ using namespace quorate::replica::testing;
 
 namespace {
 
-// Each of the revisions from 2 on makes one byte obsolete.
-HistorySizes even_history(std::int64_t bytes) {
-  HistorySizes history{Revision{bytes + 1}};
-  for (std::int64_t each = 2; each <= bytes + 1; ++each) history.add(Revision{each}, 1);
+// Each of the revisions from 2 on makes one unit obsolete.
+HistorySizes even_history(std::int64_t units, std::int64_t unit_bytes = 1) {
+  HistorySizes history{Revision{units + 1}};
+  for (std::int64_t each = 2; each <= units + 1; ++each) history.add(Revision{each}, unit_bytes);
   return history;
+}
+
+SizeDecision decide_for_quota(const LimitUse& quota, const HistorySizes& history) {
+  return decide_by_size({.quota = quota}, {history, history});
 }
 
 std::int64_t compacts_at(std::int64_t live, std::int64_t history, std::int64_t wanted = 0) {
   const SizeDecision decision =
-      decide_by_size({100, live + history, wanted}, even_history(history));
+      decide_for_quota({100, live + history, wanted}, even_history(history));
   return decision.compact_at.value_or(Revision{}).value();
 }
 
-std::vector<ObsoleteRow> walk_all(const mvcc::KeyIndex& index, Revision compacted) {
-  HistoryWalk walk{index.last_revision(), compacted};
+constexpr std::int64_t kMegabyte = 1'000'000;
+
+// The megabytes of history that one limit of 100 MB drops.
+std::int64_t dropped_for(LimitUse StoreUse::*limit, std::int64_t live, std::int64_t history) {
+  StoreUse use;
+  use.*limit = {100 * kMegabyte, (live + history) * kMegabyte};
+  const HistorySizes sizes = even_history(history, kMegabyte);
+  return decide_by_size(use, {sizes, sizes}).compact_at.value_or(Revision{1}).value() - 1;
+}
+
+HistoryWalk walk_all(const mvcc::KeyIndex& index, Revision compacted, std::size_t sample_rows_max) {
+  HistoryWalk walk{index.last_revision(), compacted, sample_rows_max};
   while (!walk.advance(index)) {
   }
-  REQUIRE(walk.is_done());
-  return walk.take_chunk();
+  return walk;
+}
+
+template <class SizeOf>
+MeasuredHistory measured_by(HistoryWalk walk, SizeOf size_of) {
+  const auto read = [&](std::span<const RowNumber> rows) {
+    std::vector<std::uint32_t> sizes;
+    for (const RowNumber row : rows) sizes.push_back(size_of(row.value()));
+    return Result<std::vector<std::uint32_t>>{std::move(sizes)};
+  };
+  return *walk.measure(read, 0);
 }
 
 class FullMember : public HandMember {
@@ -74,7 +98,40 @@ TEST_CASE("no compaction runs for nothing") {
   CHECK(compacts_at(99, 0) == 0);
   CHECK(compacts_at(100, 20) == 0);
   CHECK(compacts_at(90, 8, 10) == 0);
-  CHECK(decide_by_size({100, 98, 10}, even_history(8)).capacity_bytes == 10);
+  CHECK(decide_for_quota({100, 98, 10}, even_history(8)).capacity_bytes == 10);
+}
+
+TEST_CASE("for memory and disk, a compaction is due once the history takes as much as is free") {
+  for (const auto limit : {&StoreUse::memory, &StoreUse::disk}) {
+    CHECK(dropped_for(limit, 0, 49) == 0);
+    CHECK(dropped_for(limit, 0, 50) == 25);
+    CHECK(dropped_for(limit, 60, 19) == 0);
+    CHECK(dropped_for(limit, 60, 20) == 10);
+  }
+}
+
+TEST_CASE("history stays if dropping it cannot relieve the memory or the disk") {
+  CHECK(dropped_for(&StoreUse::disk, 110, 30) == 0);
+  CHECK(dropped_for(&StoreUse::disk, 90, 30) == 21);
+  CHECK(dropped_for(&StoreUse::memory, 110, 12) == 0);
+  CHECK(dropped_for(&StoreUse::memory, 110, 14) == 7);  // or it would grow without a bound
+}
+
+TEST_CASE("the tightest limit is the first at which a compaction is due") {
+  CHECK(StoreUse{{100, 60}, {100, 30}, {200, 60}}.tightest() == Limit::quota);
+  CHECK(StoreUse{{100, 60}, {100, 45}, {200, 60}}.tightest() == Limit::memory);
+  CHECK(StoreUse{{100, 60}, {100, 30}, {140, 60}}.tightest() == Limit::disk);
+  CHECK(StoreUse{{100, 60}, {100, 30}, {-5, 60}}.tightest() == Limit::disk);
+}
+
+TEST_CASE("history goes before NOSPACE if a repack or an estimate's error may free the rest") {
+  const HistorySizes sizes = even_history(10, kMegabyte);
+  StoreUse use{.quota = {100 * kMegabyte, 111 * kMegabyte, 1}};
+  CHECK_FALSE(decide_by_size(use, {sizes, sizes}).compact_at);
+  CHECK(decide_by_size(use, {sizes, sizes, true}).compact_at == sizes.newest());
+  use.gap_bytes = 2 * kMegabyte;
+  CHECK(decide_by_size(use, {sizes, sizes}).compact_at == sizes.newest());
+  CHECK(decide_by_size(use, {sizes, sizes}).capacity_bytes == kMegabyte);
 }
 
 TEST_CASE("a write that waits gets more than half of the history if it needs more") {
@@ -88,8 +145,8 @@ TEST_CASE("a large delete stays until newer history or a write needs its space")
     if (older > 0) history.add(Revision{2}, older);
     history.add(Revision{3}, 60);
     if (newer > 0) history.add(Revision{4}, newer);
-    const QuotaUse use{100, 10 + history.bytes(), wanted};
-    return decide_by_size(use, history).compact_at.value_or(Revision{}).value();
+    const LimitUse use{100, 10 + history.bytes(), wanted};
+    return decide_for_quota(use, history).compact_at.value_or(Revision{}).value();
   };
   CHECK(at(20, 1, 0) == 2);
   CHECK(at(1, 10, 0) == 0);
@@ -101,16 +158,19 @@ TEST_CASE("a large delete stays until newer history or a write needs its space")
 TEST_CASE("one write passes if only the newest revision's tombstones are in its way") {
   HistorySizes history{Revision{2}};
   history.add(Revision{3}, 99);
-  const SizeDecision decision = decide_by_size({100, 101, 5}, history);
+  const SizeDecision decision = decide_for_quota({100, 101, 5}, history);
   CHECK(decision.admits_one);
   CHECK_FALSE(decision.compact_at);
   CHECK_FALSE(decision.is_mostly_live);
-  CHECK_FALSE(decide_by_size({100, 101, 0}, history).admits_one);
+  CHECK_FALSE(decide_for_quota({100, 101, 0}, history).admits_one);
+
+  history.add(Revision{2}, 1);
+  CHECK(decide_for_quota({100, 101, 5}, history).compact_at == Revision{2});
 }
 
 TEST_CASE("live data is the cause from half of the quota on") {
-  CHECK_FALSE(decide_by_size({100, 90, 0}, even_history(41)).is_mostly_live);
-  CHECK(decide_by_size({100, 90, 0}, even_history(40)).is_mostly_live);
+  CHECK_FALSE(decide_for_quota({100, 90, 0}, even_history(41)).is_mostly_live);
+  CHECK(decide_for_quota({100, 90, 0}, even_history(40)).is_mostly_live);
 }
 
 TEST_CASE("a burst of large values after a million small revisions is split") {
@@ -139,7 +199,8 @@ TEST_CASE("the walk tells for each revision exactly the rows that its compaction
       const Revision at =
           std::min(index.last_revision(), Revision{compacted.value() + rng.between(2, 9000)});
       std::vector<RowNumber> foretold;
-      for (const ObsoleteRow& each : walk_all(index, compacted)) {
+      const HistoryWalk walk = walk_all(index, compacted, SIZE_MAX);
+      for (const ObsoleteRow& each : walk.sample()) {
         if (each.dropped_at <= at) foretold.push_back(each.row);
       }
       std::ranges::sort(foretold);
@@ -149,6 +210,75 @@ TEST_CASE("the walk tells for each revision exactly the rows that its compaction
       compacted = at;
     }
   }
+}
+
+TEST_CASE("a small sample measures a long history, also of periodic writes or with a burst") {
+  mvcc::KeyIndex index;
+  for (std::int64_t row = 1; row <= 200'000; ++row) {
+    index.put(std::to_string(row % 64), Revision{row + 1}, RowNumber{row});
+  }
+  const HistoryWalk whole = walk_all(index, Revision{-1}, SIZE_MAX);
+  const HistoryWalk sampled = walk_all(index, Revision{-1}, 4096);
+  CHECK(sampled.sample().size() <= 4096);
+  const auto ratio = [&](auto size_of) {
+    return static_cast<double>(measured_by(sampled, size_of).in_file.bytes()) /
+           static_cast<double>(measured_by(whole, size_of).in_file.bytes());
+  };
+  const auto about_one = doctest::Approx{1}.epsilon(0.1);
+  CHECK(ratio([](std::int64_t row) { return row % 16 == 0 ? 5000U : 20U; }) == about_one);
+  CHECK(ratio([](std::int64_t row) { return row > 198'000 ? 100'000U : 20U; }) == about_one);
+  const std::int64_t chosen = sampled.sample().front().row.value();
+  CHECK(ratio([&](std::int64_t row) { return row == chosen ? 500'000U : 20U; }) < 1.5);
+}
+
+TEST_CASE("the walk tells how much memory a compaction frees") {
+  for (const std::size_t key_bytes : {10U, 100U, 2000U}) {
+    INFO("key_bytes=", key_bytes);
+    mvcc::KeyIndex index;
+    Rng rng{1};
+    for (std::int64_t row = 1; row < 10'000; row += 2) {
+      std::string key = "/jobs/" + std::to_string(rng.below(1'000'000'000));
+      key.resize(std::max(key.size(), key_bytes));
+      index.put(key, Revision{row + 1}, RowNumber{row});
+      index.remove(key, Revision{row + 2}, RowNumber{row + 1});
+    }
+    const auto history = measured_by(walk_all(index, Revision{-1}, 1000), [](auto) { return 0U; });
+    CHECK(static_cast<double>(history.in_memory.bytes()) ==
+          doctest::Approx{static_cast<double>(index.memory_bytes())}.epsilon(0.15));
+  }
+}
+
+TEST_CASE("gaps count against the quota only if they are too small for a repack") {
+  FullMember member;
+  member.replica->set_backend_size({.used_bytes = 150'000, .gap_bytes = 70'000});
+  CHECK(member.replica->quota().has_space_for(1000));
+  member.replica->set_backend_size({.used_bytes = 100'000, .gap_bytes = 1500});
+  CHECK_FALSE(member.replica->quota().has_space_for(1000));
+}
+
+TEST_CASE("a write waits for the disk's next measurement, and fails only if that has no space") {
+  FullMember member;
+  member.use(0);
+  Quota& quota = member.replica->quota();
+  quota.set_disk_space(50'000);
+  const std::string value(10'000, 'v');
+  const auto first = member.put("first", value);
+  const auto second = member.put("second", value);
+  const auto third = member.put("third", value);
+  member.run();
+  CHECK(first->error() == "ok");
+  CHECK(second->error() == "none yet");
+  CHECK(quota.use().quota.wanted_bytes == 0);
+
+  quota.set_disk_space(50'000);
+  member.run();
+  CHECK(second->error() == "ok");
+  CHECK(third->error() == "none yet");
+
+  quota.set_disk_space(20'000);
+  CHECK(third->error() == no_disk_space().message);
+  CHECK(member.put("fourth", value)->error() == no_disk_space().message);
+  CHECK_FALSE(member.has_alarm());
 }
 
 TEST_CASE("writes beyond the quota wait in their order, and deletes pass them") {
@@ -161,7 +291,7 @@ TEST_CASE("writes beyond the quota wait in their order, and deletes pass them") 
   CHECK(large->error() == "none yet");
   CHECK(small->error() == "none yet");
   CHECK(removal->error() == "ok");
-  CHECK(member.replica->quota().use().wanted_bytes > 2000);
+  CHECK(member.replica->quota().use().quota.wanted_bytes > 2000);
 
   member.use(0);
   member.run();

@@ -1,6 +1,7 @@
 // Simulates --auto-compaction-mode=size: the real index, walk and rule, with a model of the backend
 // and of the cluster. Writes go on between a measurement and its compaction. A leader may fall at
-// any step, and its compaction may be lost, or arrive after its successor's.
+// any step, and its compaction may be lost, or arrive after its successor's. In the later
+// phases, the memory or the disk runs out before the quota.
 #include <algorithm>
 #include <deque>
 #include <map>
@@ -17,14 +18,17 @@
 namespace quorate::sim {
 namespace {
 
-using replica::QuotaUse;
+using replica::Limit;
+using replica::LimitUse;
 using replica::SizeDecision;
+using replica::StoreUse;
 
 constexpr std::int64_t kQuota = 8 << 20;
 constexpr std::int64_t kValueBytesMax = kQuota / 16;
 // The rule counts whole pages, and the model does not.
 constexpr std::int64_t kSlackBytes = kQuota / 50;
 constexpr std::uint64_t kKeyBytes = 8;
+constexpr std::size_t kSampleRows = 4096;  // so that histories of small values are sampled
 
 void require(bool is_so, const char* what) {
   if (!is_so) throw std::runtime_error{what};
@@ -46,6 +50,9 @@ class World {
   void run() {
     for (int phase = 0; phase < 8; ++phase) run_phase(draw_load());
     require(compactions_ > 0, "ten quotas were written without a compaction");
+    run_within(Limit::memory, memory_limit_, rng_.between(200'000, 600'000));
+    run_within(Limit::disk, disk_limit_, rng_.between(kQuota / 2, kQuota));
+    keep_history_on_a_foreign_full_disk();
     fill_with_live_data();
   }
 
@@ -80,12 +87,44 @@ class World {
     require(!has_space || compactions_ - compactions <= most, "compactions are not rare");
   }
 
-  // Large new keys, and a heartbeat that makes a little history.
-  void fill_with_live_data() {
+  // No write waits for these limits, so the compactions must come early enough.
+  void run_within(Limit limit, std::int64_t& setting, std::int64_t limit_bytes) {
+    start_afresh();
+    setting = limit_bytes;
+    const Load load{0, limit == Limit::memory ? 20 : 2000, limit_bytes / 100 * rng_.between(1, 20),
+                    5, false};
+    const int compactions = compactions_ - orphans_;
+    std::int64_t growth = 0;
+    while (growth < 4 * limit_bytes) {
+      const std::int64_t before = use().of(limit).used_bytes;
+      for (std::uint64_t i = 0; i < load.writes_per_step; ++i) write(load);
+      growth += use().of(limit).used_bytes - before;
+      require(use().of(limit).free_bytes() > 0, "history has exceeded the memory or the disk");
+      require(step(), "history has raised NOSPACE");
+    }
+    require(use().tightest() == limit, "another limit is named");
+    require(compactions_ - orphans_ - compactions <= 4 * 8, "compactions are not rare");
+    setting = LimitUse::kUnlimited;
+  }
+
+  void keep_history_on_a_foreign_full_disk() {
+    start_afresh();
+    while (used_bytes_ < kQuota / 2) put("state", 20'000);
+    disk_limit_ = -rng_.between(kQuota / 8, kQuota);
+    require(step() && proposals_.empty(), "history was dropped for another program's files");
+    disk_limit_ = LimitUse::kUnlimited;
+  }
+
+  void start_afresh() {
     while (!live_.empty()) remove_any();
     put("heartbeat", 8);
     compact(revision_);
     proposals_.clear();
+  }
+
+  // Large new keys, and a heartbeat that makes a little history.
+  void fill_with_live_data() {
+    start_afresh();
     const int compactions = compactions_;
     do {
       if (wanted_bytes_ == 0 && fits(50'000)) put(new_key(), 50'000);
@@ -173,12 +212,11 @@ class World {
     }
     std::erase_if(proposals_, [](const Proposal& each) { return each.steps_left <= 0; });
     if (proposals_.empty()) is_proposing_ = false;
-    const QuotaUse use{kQuota, used_bytes_, wanted_bytes_};
-    const bool is_resting = wanted_bytes_ == 0 && used_bytes_ < measured_bytes_ + kQuota / 50;
-    if (is_proposing_ || is_resting || !use.is_nearly_full()) return true;
-    const SizeDecision decision = decide_by_size(use, measure());
-    measured_bytes_ = decision.compact_at ? 0 : used_bytes_;
-    if (decision.compact_at) propose(use, *decision.compact_at);
+    const StoreUse now = use();
+    if (is_proposing_ || (wanted_bytes_ == 0 && !now.has_moved_since(measured_))) return true;
+    const SizeDecision decision = decide_by_size(now, measure());
+    measured_ = decision.compact_at ? StoreUse{} : now;
+    if (decision.compact_at) propose(now, decision.limit, *decision.compact_at);
     if (decision.admits_one) put("admitted", std::exchange(wanted_bytes_, 0) - row_bytes(0));
     require(wanted_bytes_ == 0 || decision.compact_at || wanted_bytes_ >= decision.capacity_bytes,
             "a write waits for nothing");
@@ -187,32 +225,40 @@ class World {
 
   void change_leader() {
     is_proposing_ = false;
-    measured_bytes_ = 0;
+    measured_ = {};
     if (rng_.chance(1, 2)) proposals_.clear();
     if (!proposals_.empty()) ++orphans_;
   }
 
-  [[nodiscard]] replica::HistorySizes measure() const {
-    replica::HistorySizes sizes{revision_};
+  [[nodiscard]] StoreUse use() const {
+    return {.quota = {kQuota, used_bytes_, wanted_bytes_},
+            .memory = {memory_limit_, static_cast<std::int64_t>(index_.memory_bytes())},
+            .disk = {disk_limit_, used_bytes_}};
+  }
+
+  [[nodiscard]] replica::MeasuredHistory measure() const {
     const auto read = [this](std::span<const RowNumber> rows) {
       std::vector<std::uint32_t> found;
       for (const RowNumber row : rows) found.push_back(size_of(row));
       return Result<std::vector<std::uint32_t>>{std::move(found)};
     };
-    for (replica::HistoryWalk walk{revision_, compacted_}; !walk.is_done();) {
-      if (walk.advance(index_)) require(add_sizes(walk.take_chunk(), read, sizes).has_value(), "");
+    replica::HistoryWalk walk{revision_, compacted_, kSampleRows};
+    while (!walk.advance(index_)) {
     }
-    return sizes;
+    return *walk.measure(read, 0);
   }
 
-  void propose(const QuotaUse& use, Revision at) {
+  void propose(const StoreUse& store, Limit limit, Revision at) {
+    const LimitUse& use = store.of(limit);
     const std::int64_t history_bytes = used_bytes_ - live_bytes_;
     if (traces_) {
       std::printf("revision=%" PRId64 " live=%" PRId64 " history=%" PRId64 " compact=%" PRId64 "\n",
                   revision_.value(), live_bytes_, history_bytes, at.value());
     }
-    require(used_bytes_ + wanted_bytes_ >= kQuota / 4 * 3, "it compacts history that fits");
-    require(2 * history_bytes + kSlackBytes >= use.free_bytes(), "it compacts for nothing");
+    require(use.free_bytes() <= use.limit_bytes / (limit == Limit::quota ? 4 : 2),
+            "it compacts history that fits");
+    require(limit == Limit::memory || 2 * history_bytes + kSlackBytes >= use.free_bytes(),
+            "it compacts for nothing");
     require(wanted_bytes_ > history_bytes / 2 ||
                 bytes_obsolete_after(at) >= history_bytes / 8 - kValueBytesMax,
             "recent history does not survive");
@@ -244,8 +290,10 @@ class World {
   std::int64_t live_bytes_ = 0;
   std::int64_t used_bytes_ = 0;
   std::int64_t written_bytes_ = 0;
-  std::int64_t wanted_bytes_ = 0;    // by the write that waits
-  std::int64_t measured_bytes_ = 0;  // in use when the leader last found nothing to do
+  std::int64_t wanted_bytes_ = 0;  // by the write that waits
+  std::int64_t memory_limit_ = LimitUse::kUnlimited;
+  std::int64_t disk_limit_ = LimitUse::kUnlimited;
+  StoreUse measured_;  // when the leader last found nothing to do
   std::deque<Proposal> proposals_;
   bool is_proposing_ = false;  // the present leader
   int compactions_ = 0;

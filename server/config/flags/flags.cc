@@ -222,7 +222,8 @@ Flags storage_flags(Config& c) {
                g}),
       {"auto-compaction-mode", &c.compaction.mode_name,
        "'periodic' keeps the history of --auto-compaction-retention, and 'revision' that number "
-       "of revisions. 'size' keeps as much as fits into the quota, and needs no retention.",
+       "of revisions. 'size' keeps as much as fits into the quota, the memory and the disk, and "
+       "needs no retention.",
        g},
       {"auto-compaction-retention", &c.compaction.retention,
        "History to keep, as 30m, 7d, 8 (hours) or 1000 (revisions); 0 keeps all.", g},

@@ -78,10 +78,6 @@ class Review {
       warn("election-timeout", std::to_string(election), "The unit is milliseconds, not seconds.");
     }
     const bool is_by_size = c.compaction.mode_name == "size";
-    if (is_by_size && c.storage.quota_backend_bytes < 0) {
-      warn("auto-compaction-mode", "size",
-           "It has no effect, because a negative --quota-backend-bytes sets no limit.");
-    }
     const bool has_mode = flags_.is_set("auto-compaction-mode") && !is_by_size;
     if (!has_mode && decimal(c.compaction.retention) >= 1000) {
       warn("auto-compaction-retention", c.compaction.retention,

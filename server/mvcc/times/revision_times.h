@@ -35,6 +35,10 @@ class RevisionTimes {
   [[nodiscard]] Revision first_unknown(Revision from) const;
   // The first spans that end at or after `from`.
   [[nodiscard]] std::vector<TimeSpan> spans_from(Revision from, std::size_t count_max) const;
+  // The memory of all those spans.
+  [[nodiscard]] std::size_t memory_bytes_from(Revision from) const {
+    return (spans_.size() - count_before(from)) * sizeof(TimeSpan);
+  }
 
   // The revision at the end of a second lies between these two. They differ if the revisions
   // between them have no time, or if the clock has shown that second twice.

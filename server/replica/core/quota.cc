@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "server/backend_port/repack_rule.h"
 #include "server/replica/apply/space.h"
 #include "server/replica/base/errors.h"
 #include "server/replica/core/proposer.h"
@@ -11,7 +12,10 @@ namespace quorate::replica {
 
 // The backend has yet to take its space for the changes that it lacks.
 void Quota::set_disk_space(std::uint64_t bytes) {
+  measured_disk_space_ = bytes;
   disk_space_ = bytes - std::min<std::uint64_t>(bytes, flusher_.unflushed_bytes());
+  const auto cost_min = static_cast<std::int64_t>(bytes / kCopiesOnDisk + 1);
+  for (auto& [command, done] : take_waiting(cost_min)) done(command, no_disk_space());
 }
 
 bool Quota::take_disk_space(std::uint64_t cost) {
@@ -26,6 +30,14 @@ bool Quota::is_below_quota(std::int64_t bytes, std::uint64_t cost) const {
   return quota < 0 || std::cmp_less(cost, quota - bytes);
 }
 
+// The backend repacks these gaps at the latest when it reaches the quota. A large repack takes
+// longer than a request may wait, and a snapshot can delay it, so writes count on it in advance.
+// Smaller gaps count as data. That is how a full store gets NOSPACE instead of endless repacks.
+std::int64_t Quota::excused_gap_bytes() const {
+  const BackendSize size = flusher_.size();
+  return is_repack_worthwhile(size.used_bytes, size.gap_bytes) ? size.gap_bytes : 0;
+}
+
 // The quota limits the used part of the backend's file, not its length as in etcd. Free pages take
 // new rows before the file grows, and return to the file system in the background. Unflushed rows
 // count too, or a burst of writes would pass before the file has grown.
@@ -34,7 +46,7 @@ bool Quota::is_below_quota(std::int64_t bytes, std::uint64_t cost) const {
 std::int64_t Quota::charged_bytes() const {
   const BackendSize size = flusher_.size();
   const std::int64_t v3 = size.used_bytes - size.fixed_bytes - size.event_bytes - size.node_bytes;
-  return std::max<std::int64_t>(v3, 0) + flusher_.v2_node_bytes() +
+  return std::max<std::int64_t>(v3 - excused_gap_bytes(), 0) + flusher_.v2_node_bytes() +
          static_cast<std::int64_t>(core_.state.store().unflushed_bytes());
 }
 
@@ -53,14 +65,14 @@ Result<Quota::Admitted> Quota::admit(const v2store::Command& request) {
   const std::uint64_t cost = space_cost(request);
   if (cost == 0) return Admitted::at_once;
   const auto grows = [&] { return !fits_in_place(request, core_.state.v2_store().tree()); };
-  const bool has_disk_space = leaves_disk_to_v3(cost) && take_disk_space(cost);
-  if (!has_disk_space && grows()) return no_disk_space();
+  if (!leaves_disk_to_v3(cost) && grows()) return no_disk_space();
   const std::int64_t nodes = flusher_.v2_node_bytes();
   const std::int64_t bytes =
       core_.config.compacts_by_size ? std::max(v3_bytes(), nodes) : charged_bytes();
-  if (is_below_quota(bytes, cost) || !grows()) return Admitted::at_once;
+  const bool fits_quota = is_below_quota(bytes, cost);
+  if ((fits_quota && take_disk_space(cost)) || !grows()) return Admitted::at_once;
   if (must_wait(cost) && is_below_quota(nodes, cost)) return Admitted::after_waiting;
-  return no_space();
+  return disk_space_ / kCopiesOnDisk < cost ? no_disk_space() : no_space();
 }
 
 // The disk may be smaller than the quota. While authentication is on, the v2 store may grow only as
@@ -107,8 +119,16 @@ void Quota::refuse(Request refused, CommandDone done) {
 
 // A write that fits waits behind the others too, or small writes could starve a large one.
 bool Quota::must_wait(std::uint64_t cost) const {
-  return core_.config.compacts_by_size && cost > 0 && (is_awaited() || !has_space_for(cost)) &&
-         !has_alarm();
+  if (!core_.config.compacts_by_size || cost == 0) return false;
+  if (measured_disk_space_ / kCopiesOnDisk < cost) return false;
+  const bool fits = has_space_for(cost) && disk_space_ / kCopiesOnDisk >= cost;
+  return (is_awaited() || !fits) && !has_alarm();
+}
+
+bool Quota::is_pressing() const {
+  if (!core_.config.compacts_by_size || !flusher_.is_compacting()) return false;
+  const StoreUse now = use();
+  return std::ranges::any_of(kAllLimits, [&](Limit limit) { return now.is_pressing(limit); });
 }
 
 void Quota::hold(OwnProposal proposal, std::uint64_t cost) {
@@ -120,7 +140,8 @@ std::vector<OwnProposal> Quota::release(Deadline now) {
   std::vector<OwnProposal> released;
   for (; is_awaited(); waiting_.pop_front()) {
     Waiting& first = waiting_.front();
-    const bool fits = first.is_admitted || use().free_bytes() > 0;
+    const auto cost = static_cast<std::uint64_t>(first.cost);
+    const bool fits = (first.is_admitted || has_space_for(cost)) && take_disk_space(cost);
     if (!fits && !first.proposal.deadline.has_come(now)) break;
     released.push_back(std::move(first.proposal));
   }
@@ -135,15 +156,20 @@ bool Quota::withdraw(RequestId id) {
   return std::erase_if(waiting_, [id](const Waiting& each) { return each.proposal.id == id; }) > 0;
 }
 
-void Quota::refuse_waiting(std::int64_t cost_min) {
-  std::vector<PendingCommands::Entry> refused;  // their callbacks may propose again
+// The callers respond only afterwards, because a callback may propose again.
+std::vector<PendingCommands::Entry> Quota::take_waiting(std::int64_t cost_min) {
+  std::vector<PendingCommands::Entry> taken;
   std::erase_if(waiting_, [&](const Waiting& each) {
     if (each.cost < cost_min) return false;
     auto entry = core_.proposer.take_pending(each.proposal.proposal.data);
-    if (entry) refused.push_back(*std::move(entry));
+    if (entry) taken.push_back(*std::move(entry));
     return true;
   });
-  for (auto& [command, done] : refused) {
+  return taken;
+}
+
+void Quota::refuse_waiting(std::int64_t cost_min) {
+  for (auto& [command, done] : take_waiting(cost_min)) {
     if (std::holds_alternative<V2CommandPtr>(command.request)) {
       done(command, no_space());
     } else {
@@ -152,8 +178,24 @@ void Quota::refuse_waiting(std::int64_t cost_min) {
   }
 }
 
-QuotaUse Quota::use() const {
-  return {core_.config.quota_bytes, v3_bytes(), is_awaited() ? waiting_.front().cost : 0};
+StoreUse Quota::use() const {
+  const StateMachine& state = core_.state;
+  const BackendSize size = flusher_.size();
+  const v2store::Tree& v2 = state.v2_store().tree();
+  const std::size_t memory = state.store().index().memory_bytes() +
+                             state.times().memory_bytes_from(state.store().compacted()) +
+                             v2.bytes() + v2.size() * sizeof(v2store::Node);
+  const auto unflushed = static_cast<std::int64_t>(flusher_.unflushed_bytes());
+  StoreUse use{.memory = {core_.config.index_bytes_max, static_cast<std::int64_t>(memory)},
+               .disk = {disk_limit_, size.used_bytes + unflushed},
+               .gap_bytes = size.gap_bytes - excused_gap_bytes()};
+  if (core_.config.quota_bytes >= 0) use.quota = {core_.config.quota_bytes, v3_bytes()};
+  // The first write may wait only for the disk.
+  if (is_awaited() && !waiting_.front().is_admitted &&
+      waiting_.front().cost >= use.quota.free_bytes()) {
+    use.quota.wanted_bytes = waiting_.front().cost;
+  }
+  return use;
 }
 
 }  // namespace quorate::replica

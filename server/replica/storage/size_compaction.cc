@@ -2,20 +2,97 @@
 
 #include <algorithm>
 #include <bit>
+#include <cstdlib>
 
 #include "common/ensure.h"
+#include "common/full_disk.h"
+#include "server/backend_port/repack_rule.h"
 
 namespace quorate::replica {
 namespace {
 
-std::int64_t share_of(std::int64_t bytes, double share) {
-  return static_cast<std::int64_t>(static_cast<double>(bytes) * share);
+// A sample can miss rare large values, but hardly so many that the history is this many times its
+// estimate: the sample's rows together are about as large as the largest value.
+constexpr std::int64_t kSampleErrorMax = 4;
+
+// 1 or more if the store is nearly full.
+double fullness(const StoreUse& store, Limit limit) {
+  const LimitUse& use = store.of(limit);
+  const double share = limit == Limit::quota ? kFullShare : 0.5;
+  return static_cast<double>(use.used_bytes + use.wanted_bytes) /
+         (share * static_cast<double>(std::max<std::int64_t>(use.limit_bytes, 1)));
+}
+
+// The most that the quota may have free once the whole history is dropped, and the file repacked.
+// The figure errs on the high side, because NOSPACE depends on it. If it was too high, the
+// measurement after the compaction corrects it.
+std::int64_t quota_capacity(const StoreUse& store, const MeasuredHistory& history) {
+  const LimitUse& use = store.quota;
+  std::int64_t freed = history.in_file.bytes() * (history.is_sampled ? kSampleErrorMax : 1);
+  if (freed > 0 && is_repack_worthwhile(use.used_bytes - freed, store.gap_bytes + freed)) {
+    freed += store.gap_bytes;
+  }
+  return use.limit_bytes - std::max<std::int64_t>(use.used_bytes - freed, 0);
+}
+
+// False if live data, or another program's files, cause the shortage.
+bool can_relieve(const StoreUse& store, Limit limit, const MeasuredHistory& history) {
+  const LimitUse& use = store.of(limit);
+  if (limit == Limit::quota) return use.wanted_bytes < quota_capacity(store, history);
+  // No write is refused for memory. So the history must stay bounded beside any number of keys.
+  if (limit == Limit::memory) return history.in_memory.bytes() >= use.limit_bytes / 8;
+  return history.in_file.bytes() >= kDiskSpaceMin - std::min<std::int64_t>(use.free_bytes(), 0);
+}
+
+// The revision at which this limit wants a compaction. It may be the one after the newest.
+std::optional<Revision> cut_for(const StoreUse& store, Limit limit,
+                                const MeasuredHistory& measured) {
+  const HistorySizes& history = limit == Limit::memory ? measured.in_memory : measured.in_file;
+  const std::int64_t free = store.of(limit).free_bytes();
+  if (!store.is_nearly_full(limit) || history.bytes() < std::max<std::int64_t>(free, 1)) return {};
+  if (!can_relieve(store, limit, measured)) return {};
+
+  const std::int64_t missing = limit == Limit::memory ? 0 : 1 - free;
+  const auto least = std::clamp<std::int64_t>(std::max(free / 2, missing), 1, history.bytes());
+  const auto [before, cut] = history.cuts_around(std::max(history.bytes() / 2, least));
+  const bool keeps_recent = history.bytes() - cut.freed_bytes > history.bytes() / 4;
+  if (!keeps_recent && before.freed_bytes >= least) return before.at;
+  if (!keeps_recent && !store.is_pressing(limit)) return {};
+  return cut.at > history.newest() && before.freed_bytes > 0 ? before.at : cut.at;
 }
 
 }  // namespace
 
-bool QuotaUse::is_nearly_full() const {
-  return used_bytes + wanted_bytes >= share_of(quota_bytes, kFullShare);
+const char* limit_name(Limit limit) {
+  if (limit == Limit::quota) return "quota";
+  return limit == Limit::memory ? "memory" : "disk";
+}
+
+const LimitUse& StoreUse::of(Limit limit) const {
+  if (limit == Limit::quota) return quota;
+  return limit == Limit::memory ? memory : disk;
+}
+
+bool StoreUse::is_nearly_full(Limit limit) const {
+  return fullness(*this, limit) >= 1;
+}
+
+// Writes wait at the quota, but not at the end of the memory or the disk. Those need a margin.
+bool StoreUse::is_pressing(Limit limit) const {
+  const LimitUse& use = of(limit);
+  return limit == Limit::quota ? use.wanted_bytes > 0 : use.free_bytes() <= use.limit_bytes / 8;
+}
+
+Limit StoreUse::tightest() const {
+  return std::ranges::max(kAllLimits, {}, [this](Limit limit) { return fullness(*this, limit); });
+}
+
+bool StoreUse::has_moved_since(const StoreUse& measured) const {
+  return std::ranges::any_of(kAllLimits, [&](Limit limit) {
+    const std::int64_t free = of(limit).free_bytes();
+    const std::int64_t step = std::max(free / 16, of(limit).used_bytes / 128);
+    return is_nearly_full(limit) && std::abs(free - measured.of(limit).free_bytes()) > step;
+  });
 }
 
 // The groups widen with their age. Groups of one width could not split a burst of large values that
@@ -40,26 +117,18 @@ std::pair<HistorySizes::Cut, HistorySizes::Cut> HistorySizes::cuts_around(
   return {before, enough};
 }
 
-SizeDecision decide_by_size(const QuotaUse& use, const HistorySizes& history) {
-  const std::int64_t live = use.used_bytes - history.bytes();
-  const std::int64_t free = use.free_bytes();
-  SizeDecision decision{.compact_at = {},
-                        .capacity_bytes = use.quota_bytes - live,
-                        .is_mostly_live = live >= use.quota_bytes / 2};
-  if (!use.is_nearly_full() || history.bytes() < std::max<std::int64_t>(free, 1)) return decision;
-  if (use.wanted_bytes >= decision.capacity_bytes) return decision;
-
-  const std::int64_t least = std::max({share_of(free, kDroppedShare), 1 - free, std::int64_t{1}});
-  const auto [before, cut] =
-      history.cuts_around(std::max(share_of(history.bytes(), kDroppedShare), least));
-  const bool keeps_recent =
-      history.bytes() - cut.freed_bytes > share_of(history.bytes(), (1 - kDroppedShare) / 2);
-  if (!keeps_recent && before.freed_bytes >= least) {
-    decision.compact_at = before.at;
-  } else if (cut.at > history.newest()) {
-    decision.admits_one = use.wanted_bytes > 0;
-  } else if (keeps_recent || use.wanted_bytes > 0) {
-    decision.compact_at = cut.at;
+SizeDecision decide_by_size(const StoreUse& use, const MeasuredHistory& history) {
+  const std::int64_t live = use.quota.used_bytes - use.gap_bytes - history.in_file.bytes();
+  SizeDecision decision{.capacity_bytes = quota_capacity(use, history),
+                        .is_mostly_live = live >= use.quota.limit_bytes / 2};
+  for (const Limit limit : kAllLimits) {
+    const std::optional<Revision> at = cut_for(use, limit, history);
+    if (at > history.in_file.newest()) {
+      decision.admits_one |= limit == Limit::quota;
+    } else if (at > decision.compact_at) {
+      decision.compact_at = at;
+      decision.limit = limit;
+    }
   }
   return decision;
 }

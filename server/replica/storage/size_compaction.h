@@ -1,21 +1,25 @@
 // The rule of --auto-compaction-mode=size. Pure, and without a memory of earlier compactions. So a
 // restart, a new leader and a client's compaction need no special case.
 //
-//   A compaction is due once kFullShare of the quota is in use, and the history takes as much as is
-//   still free. It drops the oldest kDroppedShare of the history's bytes.
+//   The history gives way to three limits: the quota, the memory for the index, and the disk. A
+//   compaction is due once the history takes as much of a limit as is still free. For the quota,
+//   kFullShare must be in use as well. The compaction drops the older half of the history's bytes.
 //
-//   live data   due at   in use afterwards
-//        0%       75%        38%
-//       50%       75%        63%
-//       80%       90%        85%
+//                    quota               memory or disk
+//   live data   due at   afterwards    due at   afterwards
+//        0%       75%       38%          50%       25%
+//       50%       75%       63%          75%       63%
+//       80%       90%       85%          90%       85%
 //
-// So each compaction adds at least half to the free space, and none runs for nothing.
+// So each compaction adds at least half to the free space, and none runs for nothing. Memory and
+// disk keep more free than the quota, because a member that receives a snapshot holds two stores.
 //
 // One revision may hold most of the history, as a large delete does. That is when people need
 // `undo`. So a compaction that would keep less than half of its share stops before that revision.
-// If that frees too little, none runs until a write waits.
+// If that frees too little, none runs until the shortage is pressing.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -27,18 +31,38 @@ namespace quorate::replica {
 
 // Below the 80% from which `status` and the alerts warn.
 inline constexpr double kFullShare = 0.75;
-inline constexpr double kDroppedShare = 0.5;
 
 // What the history gives way to.
 enum class Limit : std::uint8_t { quota, memory, disk };
+inline constexpr std::array kAllLimits{Limit::quota, Limit::memory, Limit::disk};
+[[nodiscard]] const char* limit_name(Limit limit);
 
-struct QuotaUse {
-  std::int64_t quota_bytes = 0;
+struct LimitUse {
+  // More than any machine has, and small enough to calculate with.
+  static constexpr std::int64_t kUnlimited = std::int64_t{1} << 60;
+
+  std::int64_t limit_bytes = kUnlimited;  // negative if other files take the disk's reserve
   std::int64_t used_bytes = 0;
-  std::int64_t wanted_bytes = 0;  // by the first write that waits for space; 0: none waits
+  std::int64_t wanted_bytes = 0;  // by the first write that waits for this space; 0: none waits
 
-  [[nodiscard]] std::int64_t free_bytes() const { return quota_bytes - used_bytes - wanted_bytes; }
-  [[nodiscard]] bool is_nearly_full() const;
+  [[nodiscard]] std::int64_t free_bytes() const { return limit_bytes - used_bytes - wanted_bytes; }
+};
+
+struct StoreUse {
+  LimitUse quota{};
+  LimitUse memory{};
+  LimitUse disk{};
+  std::int64_t gap_bytes = 0;  // the part of quota.used_bytes that a repack would free
+
+  [[nodiscard]] const LimitUse& of(Limit limit) const;
+  // True if a compaction is due for this limit, provided that enough of the store is history.
+  [[nodiscard]] bool is_nearly_full(Limit limit) const;
+  // True if the space is needed now. A compaction then waits for no reader, and keeps no delete.
+  [[nodiscard]] bool is_pressing(Limit limit) const;
+  // The limit that the store reaches first if it goes on growing as it has.
+  [[nodiscard]] Limit tightest() const;
+  // True if a nearly full limit has changed so much that the earlier decision may no longer hold.
+  [[nodiscard]] bool has_moved_since(const StoreUse& measured) const;
 };
 
 // The bytes that a compaction would free, for each revision.
@@ -66,8 +90,15 @@ class HistorySizes {
   std::int64_t bytes_ = 0;
 };
 
+struct MeasuredHistory {
+  HistorySizes in_file;
+  HistorySizes in_memory;
+  bool is_sampled = false;  // so the sizes are estimates
+};
+
 struct SizeDecision {
-  std::optional<Revision> compact_at;
+  std::optional<Revision> compact_at{};
+  Limit limit = Limit::quota;  // the cause of that compaction
   // The first write that waits may exceed the quota. Only the newest revision's tombstones are in
   // its way, and no compaction can drop them before there is another revision.
   bool admits_one = false;
@@ -77,6 +108,6 @@ struct SizeDecision {
 };
 
 // Requires: no compaction is running, and both arguments describe the same moment.
-[[nodiscard]] SizeDecision decide_by_size(const QuotaUse& use, const HistorySizes& history);
+[[nodiscard]] SizeDecision decide_by_size(const StoreUse& use, const MeasuredHistory& history);
 
 }  // namespace quorate::replica

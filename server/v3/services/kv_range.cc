@@ -245,7 +245,7 @@ class StreamedRange final : public RangeResponder {
   bool wants_more() {
     if (!call_->is_backlogged()) return true;
     pause_.begin([this] {
-      if (delays_compaction() && services_.replica.quota().is_awaited()) {
+      if (delays_compaction() && services_.replica.quota().is_pressing()) {
         return call_->end(mvcc::compacted_error());
       }
       if (pause_.is_stalled_for(services_.limits.response_timeout) ||

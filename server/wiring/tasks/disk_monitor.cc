@@ -40,6 +40,8 @@ bool is_on_same_disk(const std::filesystem::path& one, const std::filesystem::pa
 struct DiskMonitor::Space {
   std::uint64_t for_wal = kUnknownFreeBytes;
   std::uint64_t for_puts = kUnknownFreeBytes;
+  // The size that the backend can reach on its own disk. No compaction helps a separate WAL disk.
+  std::int64_t backend_limit = replica::LimitUse::kUnlimited;
 };
 
 DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) const {
@@ -54,6 +56,10 @@ DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) const 
     space.for_wal = std::min(space.for_wal, disk->bytes());
     space.for_puts =
         std::min(space.for_puts, bytes_for_puts(*disk, has_backend ? free_page_bytes : 0));
+    if (!has_backend) continue;
+    const auto free = std::min<std::uint64_t>(disk->free_bytes, replica::LimitUse::kUnlimited);
+    space.backend_limit = size.allocated_bytes + static_cast<std::int64_t>(free) -
+                          static_cast<std::int64_t>(disk->kept_bytes);
   }
   return space;
 }
@@ -64,6 +70,7 @@ DiskMonitor::DiskMonitor(Runtime& runtime, WalPort& wal, replica::Replica& repli
   const Space space = measure(replica_.backend_size());
   wal_.set_free_bytes(space.for_wal);
   replica_.quota().set_disk_space(space.for_puts);
+  last_backend_limit_ = space.backend_limit;
 }
 
 void DiskMonitor::tick() {
@@ -102,6 +109,9 @@ void DiskMonitor::measured(const Space& space) {
                                                 : static_cast<double>(free_bytes));
   const bool is_full = free_bytes < kDiskSpaceMin;
   replica_.quota().set_disk_space(is_full ? 0 : free_bytes);
+  // History is dropped for this limit, so two readings must agree.
+  const std::int64_t earlier_limit = std::exchange(last_backend_limit_, space.backend_limit);
+  replica_.quota().set_disk_limit(std::max(earlier_limit, space.backend_limit));
   wal_.set_free_bytes(space.for_wal);
   if (is_full) step_down_.look_at_disk(wal_.waits(), is_full);
   if (is_full == std::exchange(is_full_, is_full)) return;

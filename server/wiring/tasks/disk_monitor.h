@@ -34,6 +34,7 @@ class DiskMonitor {
   WalPort& wal_;
   replica::Replica& replica_;
   LeaderStepDown& step_down_;
+  std::int64_t last_backend_limit_ = replica::LimitUse::kUnlimited;
   bool is_full_ = false;
   bool is_measuring_ = false;
   WorkerThread worker_{"disks"};

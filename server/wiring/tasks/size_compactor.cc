@@ -10,7 +10,8 @@
 namespace quorate {
 namespace {
 
-// While live data keeps the store nearly full, measuring takes at most a twentieth of the time.
+// While live data keeps the quota nearly full, `status` needs recent measurements. Those take at
+// most a twentieth of the time.
 constexpr int kRestPerMeasurement = 20;
 constexpr std::chrono::seconds kRestMin{1};
 
@@ -23,43 +24,44 @@ SizeCompactor::SizeCompactor(Runtime& runtime, replica::Replica& replica)
 
 void SizeCompactor::end_turn() {
   if (!replica_.config().compacts_by_size || is_busy_) return;
-  const replica::QuotaUse use = replica_.quota().use();
+  replica::StoreUse use = replica_.quota().use();
   const bool is_leader = replica_.node().role() == raft::Role::leader;
-  if (use.is_nearly_full() && (is_leader || use.wanted_bytes > 0)) {
-    if (is_due(use)) measure(use);
-    return;
-  }
-  replica_.quota().set_mostly_live(false);
-  measured_ = {};
+  if (!is_leader && use.quota.wanted_bytes == 0) use.quota = {};
+  if (!use.is_nearly_full(replica::Limit::quota)) replica_.quota().set_mostly_live(false);
+  if (use.is_nearly_full(use.tightest()) && is_due(use)) measure(use);
 }
 
-bool SizeCompactor::is_due(const replica::QuotaUse& use) const {
+bool SizeCompactor::is_due(const replica::StoreUse& use) const {
   if (replica_.is_compacting() || replica_.is_installing_snapshot()) return false;
-  if (replica_.store().is_writing()) return false;
-  if (use.wanted_bytes > 0 && !must_retry_) return true;
-  const bool has_changed = measured_ != std::pair{replica_.store().revision(), use.used_bytes};
-  return (has_changed || must_retry_) && runtime_.clock.now() >= rests_until_;
+  if (replica_.store().is_writing() || replica_.node().leader() == MemberId{}) return false;
+  const bool has_rested = runtime_.clock.now() >= rests_until_;
+  if (must_retry_) return has_rested;
+  if (use.quota.wanted_bytes > 0 || use.has_moved_since(measured_)) return true;
+  // A delete makes history out of live data, and hardly changes the use.
+  const bool has_changed = measured_revision_ != replica_.store().revision() ||
+                           measured_.quota.used_bytes != use.quota.used_bytes;
+  return has_rested && has_changed &&
+         (use.is_nearly_full(replica::Limit::quota) || use.is_pressing(replica::Limit::disk));
 }
 
-void SizeCompactor::measure(const replica::QuotaUse& use) {
-  const Revision newest = replica_.store().revision();
+void SizeCompactor::measure(const replica::StoreUse& use) {
+  const Revision compacted = replica_.store().compacted();
   is_busy_ = true;
-  measured_ = {newest, use.used_bytes};
-  measurement_ = Measurement{use,
-                             runtime_.clock.now(),
+  measured_ = use;
+  measured_revision_ = replica_.store().revision();
+  measurement_ = Measurement{runtime_.clock.now(),
+                             compacted,
                              replica_.reads().pins().take(),
-                             {newest, replica_.store().compacted()},
-                             replica::HistorySizes{newest}};
-  replica_.when_written([this] {
-    if (is_closed_) return;
-    measurement_.value().is_repacking = replica_.backend_size().is_repacking;
-    walk();
-  });
+                             {measured_revision_, compacted}};
+  replica_.when_written([this] { walk(); });
 }
 
-// Somebody else's compaction waits for the pin, and leaves the measurement valid.
+// Somebody else's compaction would wait for the pin, and may make this member's own unnecessary.
 bool SizeCompactor::goes_on() {
-  if (!measurement_.value().pin.is_void() && !replica_.is_installing_snapshot()) return true;
+  const Measurement& measurement = measurement_.value();
+  const bool is_outdated = measurement.pin.is_void() || replica_.is_installing_snapshot() ||
+                           measurement.compacted != replica_.store().compacted();
+  if (!is_outdated) return true;
   measured_ = {};
   ended(false);
   return false;
@@ -71,41 +73,41 @@ void SizeCompactor::walk() {
   if (!measurement.walk.advance(replica_.store().index())) {
     return replica_.later([this] { walk(); });
   }
+  const auto time_bytes =
+      static_cast<std::int64_t>(replica_.state().times().memory_bytes_from(measurement.compacted));
   if (!worker_) worker_.emplace("history-size");
-  worker_->post([this, &measurement, chunk = measurement.walk.take_chunk()]() mutable {
+  worker_->post([this, &measurement, time_bytes] {
     const auto read = [this](std::span<const RowNumber> rows) {
       return backend::read_value_sizes(backend_path_, rows, is_closed_);
     };
-    runtime_.loop.post([this, &measurement,
-                        status = replica::add_sizes(std::move(chunk), read, measurement.sizes)] {
+    runtime_.loop.post([this, history = measurement.walk.measure(read, time_bytes)] {
       if (!goes_on()) return;
-      if (status) return measurement.walk.is_done() ? decide() : walk();
-      runtime_.log.warn("failed to measure the history", {{"error", status.error().message}});
+      if (history) return decide(*history);
+      runtime_.log.warn("failed to measure the history", {{"error", history.error().message}});
       ended(true);
     });
   });
 }
 
-void SizeCompactor::decide() {
-  const Measurement measured = std::exchange(measurement_, std::nullopt).value();
-  const replica::SizeDecision decision = decide_by_size(measured.use, measured.sizes);
+void SizeCompactor::decide(const replica::MeasuredHistory& history) {
+  const Clock::Steady begun = std::exchange(measurement_, std::nullopt).value().begun;
+  const replica::SizeDecision decision = decide_by_size(measured_, history);
   replica::Quota& quota = replica_.quota();
-  quota.set_mostly_live(decision.is_mostly_live && !measured.is_repacking);
-  // A write that came later may follow a delete that the measurement lacks. A repack may free space
-  // that the measurement counts as live data.
-  const bool still_waits = measured.use.wanted_bytes > 0 && quota.use().free_bytes() <= 0;
-  if (still_waits && !measured.is_repacking) quota.refuse_waiting(decision.capacity_bytes);
+  quota.set_mostly_live(decision.is_mostly_live);
+  // A write that came later may follow a delete that the measurement lacks.
+  const bool still_waits = measured_.quota.wanted_bytes > 0 && quota.use().quota.wanted_bytes > 0;
+  if (still_waits) quota.refuse_waiting(decision.capacity_bytes);
   if (still_waits && decision.admits_one) quota.admit_first();
   if (decision.compact_at) {
     measured_ = {};
-    if (*decision.compact_at <= replica_.store().compacted()) return ended(false);
+    runtime_.log.info("the history is near a limit", {{"limit", limit_name(decision.limit)}});
     return auto_compact(replica_, *decision.compact_at, "size", runtime_.log,
                         [this](bool has_succeeded) { ended(!has_succeeded); });
   }
   const Clock::Steady now = runtime_.clock.now();
-  rests_until_ = now + std::max<Clock::Steady::duration>(
-                           kRestMin, kRestPerMeasurement * (now - measured.begun));
-  ended(measured.is_repacking);
+  rests_until_ =
+      now + std::max<Clock::Steady::duration>(kRestMin, kRestPerMeasurement * (now - begun));
+  ended(false);
 }
 
 void SizeCompactor::ended(bool must_retry) {

@@ -1,14 +1,14 @@
 // Carries out --auto-compaction-mode=size: measures the history once the store is nearly full, and
 // does what server/replica/storage/size_compaction.h decides.
 //
-// The leader does that. So does any member on which a write waits for space, because its leader may
-// be etcd, lack the flag, or have a smaller file.
+// Each member does that for its own memory and disk. For the quota, the leader does. So does any
+// member on which a write waits for space, because its leader may be etcd, lack the flag, or have a
+// smaller file.
 #pragma once
 
 #include <atomic>
 #include <optional>
 #include <string>
-#include <utility>
 
 #include "common/sys/worker_thread.h"
 #include "server/replica/replica.h"
@@ -29,19 +29,17 @@ class SizeCompactor {
 
  private:
   struct Measurement {
-    replica::QuotaUse use;
     Clock::Steady begun;
+    Revision compacted;
     replica::ReadPin pin;
-    replica::HistoryWalk walk;
-    replica::HistorySizes sizes;  // the worker's, while it has a chunk
-    bool is_repacking = false;
+    replica::HistoryWalk walk;  // the worker's, once the walk is done
   };
 
-  [[nodiscard]] bool is_due(const replica::QuotaUse& use) const;
-  void measure(const replica::QuotaUse& use);
+  [[nodiscard]] bool is_due(const replica::StoreUse& use) const;
+  void measure(const replica::StoreUse& use);
   [[nodiscard]] bool goes_on();
   void walk();
-  void decide();
+  void decide(const replica::MeasuredHistory& history);
   void ended(bool must_retry);
 
   Runtime& runtime_;
@@ -51,7 +49,9 @@ class SizeCompactor {
   bool is_busy_ = false;     // it measures, or waits for its compaction's entry
   bool must_retry_ = false;  // after a rest, even if writes wait
   Clock::Steady rests_until_;
-  std::pair<Revision, std::int64_t> measured_;  // the revision and the bytes in use
+  // At the beginning of the last measurement. The use is reset when that no longer holds.
+  replica::StoreUse measured_;
+  Revision measured_revision_;
   std::atomic<bool> is_closed_{false};
   std::optional<WorkerThread> worker_;  // from its first work on
 };

@@ -27,11 +27,6 @@ void describe_members(const Services& services, quoratepb::OverviewResponse& res
   }
 }
 
-const char* limit_name(replica::Limit limit) {
-  if (limit == replica::Limit::quota) return "quota";
-  return limit == replica::Limit::memory ? "memory" : "disk";
-}
-
 // `poll` is null if the other members were not asked.
 quoratepb::OverviewResponse overview_of(const Services& services, const Inspection::Poll* poll) {
   const replica::Replica& replica = services.replica;
@@ -48,8 +43,8 @@ quoratepb::OverviewResponse overview_of(const Services& services, const Inspecti
   response.set_quota(replica.config().quota_bytes);
   response.set_compacts_by_size(replica.config().compacts_by_size);
   response.set_full_of_live_data(services.replica.quota().is_mostly_live());
-  if (const auto limit = services.replica.quota().history_limit()) {
-    response.set_history_limit(limit_name(*limit));
+  if (replica.config().compacts_by_size) {
+    response.set_history_limit(limit_name(services.replica.quota().use().tightest()));
   }
   response.set_db_gap_bytes(replica.backend_size().gap_bytes);
   response.set_repack_obstacle(services.maintenance.repack_obstacle());

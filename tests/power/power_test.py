@@ -3,8 +3,8 @@ starts again by itself, and a command that exited with 0 has left complete files
 
     --cuts N           for each scenario on each file system (default: 5). The first cut comes
                        right after the work, so only later ones can interrupt it.
-    --scenarios A,B    writes, checkpoint, defrag, install, restore, takeover, rollback, repair,
-                       save, backups
+    --scenarios A,B    writes, checkpoint, defrag, repack, install, restore, takeover, rollback,
+                       repair, save, backups
     --file-systems A   ext4, xfs
     --drop REGEX       skips the syncs that match, such as 'sync .*/$' for those of directories
 

@@ -5,6 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ledger import ask_patiently
 from scenarios.scenario import Scenario
+from support.encoding import b64
 from support.vm.machine import SLOW_SECONDS
 from support.waiting import Wrong
 from trigger import Steps
@@ -61,9 +62,13 @@ class Defrag(Writes):
                          "test ! -e /data/m/member/table.db-vacuum")
 
     def prepare(self) -> None:
-        for _ in range(14):
-            ask_patiently(self.member, "kv/put", {"key": "AQ==", "value": "AAAA" * 350_000})
+        self.write_history()
         self.ledger.write(self.member, 15)
+
+    def write_history(self) -> None:
+        """Only with this many free pages is a copy quicker than a vacuum in place."""
+        for _ in range(30):
+            ask_patiently(self.member, "kv/put", {"key": "AQ==", "value": "AAAA" * 350_000})
 
     def work(self) -> None:
         self.ledger.compact(self.member)
@@ -72,3 +77,28 @@ class Defrag(Writes):
             self.ledger.write_until(self.member, defrag.done)
         defrag.result()
         self.ledger.write(self.member, 15)
+
+
+class Repack(Defrag):
+    """The same, but the compaction frees hardly a page: it leaves them half empty."""
+    name = "repack"
+    _BATCHES, _KEYS = 40, 60
+    _live: list[tuple[str, str]] | None = None
+
+    def recover(self) -> None:
+        super().recover()
+        if self._live and self._read_live() != self._live:
+            raise Wrong("the keys in the repacked pages have changed")
+
+    def write_history(self) -> None:
+        for batch in range(self._BATCHES):
+            keys = [key for each in range(self._KEYS)
+                    for key in (f"live/{batch}/{each}", f"updated/{each}")]
+            ask_patiently(self.member, "kv/txn", {"success": [
+                {"request_put": {"key": b64(key), "value": "AAAA" * 100}} for key in keys]})
+        self._live = self._read_live()
+
+    def _read_live(self) -> list[tuple[str, str]]:
+        found = ask_patiently(self.member, "kv/range",
+                              {"key": b64("live/"), "range_end": b64("live0")})
+        return [(each["mod_revision"], each["value"]) for each in found.get("kvs", [])]

@@ -19,10 +19,8 @@ namespace quorate::backend {
 namespace {
 
 constexpr const char* kCopySuffix = "-vacuum";
-// Each slice ends with an fsync, so the WAL waits for at most this much: 32 ms at 125 MB/s.
-constexpr std::size_t kCopiedBytesPerSlice = std::size_t{4} << 20;
 // More, so that reading back catches up with a copy that still grows.
-constexpr std::size_t kReadBytesPerSlice = 2 * kCopiedBytesPerSlice;
+constexpr std::size_t kReadBytesPerSlice = 2 * BackendCopy::kSliceBytes;
 
 // Some tables are optional, and a later release may have added more.
 void copy_other_tables(Database& source, Database& copy) {
@@ -110,7 +108,7 @@ bool BackendCopy::copy_slice(Database& source) {
   Statement rows{source, select_rows("WHERE row > ?1 ORDER BY row").c_str()};
   rows.bind(1, last_row_.value());
   std::size_t bytes = 0;
-  while (bytes < kCopiedBytesPerSlice && rows.step()) {
+  while (bytes < kSliceBytes && rows.step()) {
     const mvcc::RowPtr row = checked_row_of(rows);
     if (row->number() <= last_row_) throw corruption_in(source, "its rows are out of order");
     loader_->add(row->fields(), row->key(), row->value());
@@ -118,11 +116,12 @@ bool BackendCopy::copy_slice(Database& source) {
     bytes += row->footprint();
   }
   if (std::exchange(has_dropped_, false) || bytes > 0) loader_->sync();
-  return bytes < kCopiedBytesPerSlice && pages_.read_back(path(), kReadBytesPerSlice);
+  return bytes < kSliceBytes && pages_.read_back(path(), kReadBytesPerSlice);
 }
 
 void BackendCopy::drop(std::span<const RowNumber> rows) {
   has_dropped_ = true;
+  if (!rows.empty() && rows.front() <= last_row_) is_packed_ = false;
   if (loader_) loader_->drop({rows.begin(), std::ranges::upper_bound(rows, last_row_)});
 }
 

@@ -22,6 +22,9 @@ namespace quorate::backend {
 // Thread: the writer thread. Failures throw SqliteError, and make the copy unusable.
 class BackendCopy {
  public:
+  // Each slice ends with an fsync, so the WAL waits for at most this much: 32 ms at 125 MB/s.
+  static constexpr std::size_t kSliceBytes = std::size_t{4} << 20;
+
   // Says why no copy could replace this file. Null if one can.
   [[nodiscard]] static const char* obstacle(Database& source, const KeptFile& file);
   // Removes the copy of this backend that a crash has left.
@@ -36,6 +39,8 @@ class BackendCopy {
 
   [[nodiscard]] std::string path() const;
   [[nodiscard]] std::int64_t file_bytes() const;
+  // False once a compaction has deleted rows from the copy.
+  [[nodiscard]] bool is_packed() const { return is_packed_; }
 
   // Copies or reads back the next few megabytes. Returns true if the copy now has all rows, and
   // little is left to read.
@@ -53,6 +58,7 @@ class BackendCopy {
   std::optional<RowLoader> loader_;  // from the first slice until finish()
   RowNumber last_row_;
   bool has_dropped_ = false;  // since the last slice
+  bool is_packed_ = true;
 };
 
 }  // namespace quorate::backend

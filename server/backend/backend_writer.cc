@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <limits>
 #include <string>
+#include <utility>
 
 #include "common/ensure.h"
 #include "server/backend/checkpoint.h"
 #include "server/backend/full_disk.h"
 #include "server/backend/mapped/preload.h"
+#include "server/backend/page_gaps.h"
 #include "server/backend/sqlite/gathered_writes.h"
 #include "server/backend/tables/row_tally.h"
 #include "server/backend/tables/time_table.h"
@@ -137,6 +139,7 @@ Loaded BackendWriter::load() {
     sync_backend(database_);
   }
   position_.durable = position_.applied;
+  measure_gaps();
   return loaded;
 }
 
@@ -319,6 +322,8 @@ replica::BackendWritten BackendWriter::write(const std::vector<replica::BackendB
   for (const auto& batch : batches) {
     if (!batch.rows.empty()) position_.last_row = batch.rows.back()->number();
     log_bytes_ += batch.log_bytes;
+    position_.deletions += batch.v2_store.nodes.size();  // a shorter value leaves a gap too
+    for (const auto& each : batch.changes) position_.deletions += each.value ? 0U : 1U;
   }
   replica::BackendWritten written = state();
   written.commit_time = std::chrono::steady_clock::now() - begun;
@@ -331,6 +336,7 @@ replica::BackendWritten BackendWriter::drop(std::span<const RowNumber> rows) {
   const Manifest manifest = begin_changes();
   rows_->drop(rows);
   commit(transaction, manifest);
+  position_.deletions += rows.size();
   return state();
 }
 
@@ -511,7 +517,31 @@ replica::BackendSize BackendWriter::size() {
   const auto all = pages();
   const auto [nodes, events] = v2_store_pages();
   const auto fixed = Statements::number(statements_->fixed_pages);
-  return {all * bytes, (all - empty_pages()) * bytes, nodes * bytes, events * bytes, fixed * bytes};
+  const auto used_bytes = (all - empty_pages()) * bytes;
+  return {.allocated_bytes = all * bytes,
+          .used_bytes = used_bytes,
+          .node_bytes = nodes * bytes,
+          .event_bytes = events * bytes,
+          .fixed_bytes = fixed * bytes,
+          .gap_bytes = std::min(position_.gap_bytes, used_bytes)};
+}
+
+void BackendWriter::measure_gaps() {
+  const std::int64_t bytes = estimate_gap_bytes(database_, *file_, write_ahead_pages_);
+  position_.false_gap_bytes = std::min(position_.false_gap_bytes, bytes);
+  position_.gap_bytes = bytes - position_.false_gap_bytes;
+  position_.deletions = 0;
+}
+
+// A deletion changes the gaps by about a page at most.
+bool BackendWriter::has_stale_gaps() {
+  constexpr std::int64_t kStaleShare = 256;
+  return std::cmp_greater(position_.deletions, (pages() - empty_pages()) / kStaleShare);
+}
+
+void BackendWriter::mark_as_packed() {
+  position_.false_gap_bytes = std::numeric_limits<std::int64_t>::max();
+  measure_gaps();
 }
 
 replica::BackendWritten BackendWriter::state() {

@@ -36,6 +36,9 @@ class BackendWriter {
     RowNumber last_row;
     Index applied;
     Index durable;
+    std::int64_t gap_bytes = 0;
+    std::int64_t false_gap_bytes = 0;  // the estimate's error, as seen in a packed file
+    std::size_t deletions = 0;         // since the estimate
   };
   [[nodiscard]] const Position& position() const { return position_; }
   void resume(const Position& position) { position_ = position; }
@@ -91,6 +94,12 @@ class BackendWriter {
   // Call after a write has failed for lack of space. Returns some of the space that holds no data.
   void make_space();
   [[nodiscard]] replica::BackendSize size();
+  // Renews the gap_bytes of size(), as load() does. That takes some milliseconds.
+  void measure_gaps();
+  [[nodiscard]] bool has_stale_gaps();
+  // Call if the file is known to be packed. An estimate that is too high then causes no more
+  // repacks.
+  void mark_as_packed();
 
  private:
   void write_batch(const replica::BackendBatch& batch, V2StorePages& v2_store_pages,

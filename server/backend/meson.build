@@ -19,6 +19,7 @@ backend_lib = static_library(
   'checkpoint.cc',
   'full_disk.cc',
   'lock_holders.cc',
+  'page_gaps.cc',
   'snapshot/etcd_snapshot.cc',
   'sqlite/gathered_writes.cc',
   'sqlite/held_files.cc',

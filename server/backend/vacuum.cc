@@ -2,70 +2,75 @@
 
 #include <algorithm>
 #include <mutex>
+#include <sys/stat.h>
+#include <thread>
 #include <utility>
 
 #include "server/backend/lock_holders.h"
 #include "server/backend/sqlite/pointer_maps.h"
 #include "server/backend/vacuum_policy.h"
+#include "server/backend_port/repack_rule.h"
 
 namespace quorate::backend {
 namespace {
 
-// A failed copy is followed by this many times its duration without one.
+// A failed copy is followed by this many times its duration without one. The pause doubles with
+// each failure, because only a finished copy finds a program that has the file open without a lock.
 constexpr int kCopyBackoff = 10;
+constexpr int kCopyBackoffDoublingsMax = 4;
+// The pause between two attempts in the grace period. A batch may have to wait for it.
+constexpr std::chrono::milliseconds kObstaclePause{10};
+// Even a request rewrites no file for less.
+constexpr std::int64_t kRequestedGapBytesMin = 32 << 10;
 constexpr const char* kNoSpaceForCopy = "the disk has no space for a copy of the live data";
+constexpr const char* kScanRunning = "a snapshot or a verification is reading the file";
+
+bool has_worthwhile_gaps(const replica::BackendSize& size) {
+  return replica::is_repack_worthwhile(size.used_bytes, size.gap_bytes);
+}
 
 }  // namespace
 
-Vacuum::Vacuum(BackendFile& file, Log log) : file_{file}, log_{std::move(log)} {}
+Vacuum::Vacuum(BackendFile& file, Log log, std::chrono::milliseconds grace_period)
+    : file_{file}, log_{std::move(log)}, grace_period_{grace_period} {}
 
 void Vacuum::begin(Trigger trigger, std::int64_t kept_bytes) {
-  left_bytes_ = unused_bytes(file_.writer().size()) - kept_bytes;
+  if (trigger == Trigger::request) file_.writer().measure_gaps();
+  const replica::BackendSize size = file_.writer().size();
+  begun_bytes_ = size.allocated_bytes;
+  left_bytes_ = unused_bytes(size) - kept_bytes;
   kept_bytes_ = kept_bytes;
   trigger_ = trigger;
   is_copy_cheaper_.reset();
   if (trigger != Trigger::request) return;
   next_copy_ = {};
-  look_for_sparse_pages();
-}
-
-void Vacuum::look_for_sparse_pages() {
-  BackendWriter& writer = file_.writer();
-  if (!writer.has_long_reader()) (void)writer.checkpoint();
-  const std::int64_t sparse_bytes = sparse_leaf_bytes(writer.database(), file_.file());
-  packed_sparse_bytes_ = std::min(packed_sparse_bytes_, sparse_bytes);
-  is_repacking_ = is_repack_worthwhile(writer.size(), sparse_bytes - packed_sparse_bytes_);
+  blocked_since_.reset();
+  if (size.gap_bytes < kRequestedGapBytesMin) return;
+  repack_ = has_worthwhile_gaps(size) ? Repack::required : Repack::optional;
+  if (copy_ && !copy_->is_packed()) copy_.reset();
 }
 
 Result<Vacuum::Next> Vacuum::step() {
   const replica::BackendSize size = file_.writer().size();
-  if (is_repacking_) return repack(size);
-  const std::int64_t surplus_bytes = std::min(left_bytes_, unused_bytes(size) - kept_bytes_);
-  Result<Next> next = surplus_bytes > 0 ? shrink(size, surplus_bytes) : Next::done;
+  Result<Next> next = shrink(size);
   left_bytes_ -= size.allocated_bytes - file_.writer().size().allocated_bytes;
-  if (next && *next != Next::done) return next;
-  if (next) warned_reason_.clear();
-  copy_.reset();
-  return next;
+  if (!next) copy_.reset();
+  if (!next || *next == Next::step) return next;
+  return conclude(*next);
 }
 
-// Writes may wait for the repack, so it does not wait for another program. It ends with its copy,
-// and the next step goes on with the free pages.
-Result<Vacuum::Next> Vacuum::repack(const replica::BackendSize& size) {
-  if (file_.file().is_locked_by_other_process()) discard_copy(kFileInUse);
-  begin_or_keep_copy(size);
-  Result<Next> next = copy_ ? advance_copy() : Next::step;
-  is_repacking_ = copy_ != nullptr;
-  if (!next || is_repacking_) return next;
-  return Next::step;
-}
-
-Result<Vacuum::Next> Vacuum::shrink(const replica::BackendSize& size, std::int64_t surplus_bytes) {
-  if (copy_ || prefers_copy(size, surplus_bytes)) begin_or_keep_copy(size);
+// Free pages return in place while a repack cannot go on. That may make space for its copy.
+Result<Vacuum::Next> Vacuum::shrink(const replica::BackendSize& size) {
+  if (repack_ == Repack::required && !copy_ && !has_worthwhile_gaps(size)) end_repack();
+  const std::int64_t surplus_bytes = std::min(left_bytes_, unused_bytes(size) - kept_bytes_);
+  if (surplus_bytes <= 0 && !is_repacking()) return Next::done;
+  if (copy_ || is_repacking() || prefers_copy(size, surplus_bytes)) begin_or_keep_copy(size);
   if (copy_) {
     Result<Next> copied = advance_copy();
     if (!copied || *copied == Next::step) return copied;
   }
+  if (repack_ == Repack::optional) end_repack();
+  if (surplus_bytes <= 0) return Next::done;
   if (trigger_ == Trigger::automatic && file_.writer().has_long_reader()) return Next::wait;
   if (!file_.writer().try_vacuum_slice()) {
     return Error{Code::resource_exhausted,
@@ -75,18 +80,96 @@ Result<Vacuum::Next> Vacuum::shrink(const replica::BackendSize& size, std::int64
   return file_.writer().size().allocated_bytes < size.allocated_bytes ? Next::step : Next::done;
 }
 
-void Vacuum::begin_or_keep_copy(const replica::BackendSize& size) {
-  BackendWriter& writer = file_.writer();
-  if (!has_space_for_copy(size, writer.free_disk_bytes(), copy_ ? copy_->file_bytes() : 0)) {
-    return copy_ ? discard_copy(kNoSpaceForCopy) : warn_once(kNoSpaceForCopy);
+// No step can return more space now. Most obstacles pass soon, and writes may wait for the space.
+// So the attempts follow each other quickly during the grace period.
+Result<Vacuum::Next> Vacuum::conclude(Next next) {
+  if (next == Next::done) left_bytes_ = 0;
+  if (next == Next::done && !is_repacking()) copy_.reset();
+  const bool is_held = trigger_ == Trigger::request && !try_truncate();
+  if (!is_held && !is_repacking()) {
+    if (next == Next::done && std::chrono::steady_clock::now() >= next_copy_) obstacle_.clear();
+    blocked_since_.reset();
+    trigger_ = Trigger::automatic;
+    return next;
   }
+  if (!blocked_since_) blocked_since_ = std::chrono::steady_clock::now();
+  if (is_overdue()) return report_obstacle();
+  std::this_thread::sleep_for(kObstaclePause);
+  return Next::step;
+}
+
+// The file shrinks at a complete checkpoint. False if a reader keeps it from shrinking by much.
+bool Vacuum::try_truncate() {
+  BackendWriter& writer = file_.writer();
+  if (!blocked_since_ || writer.has_unfinished_checkpoint()) (void)writer.checkpoint();
+  if (obstacle_ == kNoSpaceForCopy) writer.truncate_write_ahead();
+  struct ::stat status {};
+  if (::fstat(file_.file().descriptor(), &status) != 0) return true;
+  const std::int64_t held_bytes = status.st_size - writer.size().allocated_bytes;
+  if (!replica::is_repack_worthwhile(status.st_size, held_bytes)) return true;
+  if (!is_repacking()) {
+    obstacle_ = file_.file().is_locked_by_other_process() ? kFileInUse : kScanRunning;
+  }
+  return false;
+}
+
+Result<Vacuum::Next> Vacuum::report_obstacle() {
+  const std::string holders = obstacle_ == kFileInUse ? lock_holders(file_.path()) : "";
+  const std::string reason = holders.empty() ? obstacle_ : obstacle_ + ": " + holders;
+  if (is_repacking()) {
+    repack_obstacle_ = reason;
+  } else {
+    blocked_since_.reset();
+  }
+  if (std::exchange(trigger_, Trigger::automatic) == Trigger::automatic) return Next::wait;
+  // A request is the remedy for a full disk. It has served if it has returned most of the space.
+  const replica::BackendSize size = file_.writer().size();
+  if (obstacle_ == kNoSpaceForCopy && begun_bytes_ - size.allocated_bytes > size.gap_bytes) {
+    return Next::done;
+  }
+  return Error{Code::failed_precondition, "the backend cannot return its unused space: " + reason};
+}
+
+bool Vacuum::is_overdue() const {
+  return blocked_since_ && std::chrono::steady_clock::now() - *blocked_since_ >= grace_period_;
+}
+
+void Vacuum::end_repack() {
+  repack_ = Repack::none;
+  repack_obstacle_.clear();
+  blocked_since_.reset();
+}
+
+const char* Vacuum::find_reader() {
+  if (file_.file().is_locked_by_other_process()) return kFileInUse;
+  return file_.writer().has_long_reader() ? kScanRunning : nullptr;
+}
+
+// Says why there should be no copy now. A copy may wait for a long snapshot if the disk can spare
+// its space. It does not wait long for another program, which may stay for days.
+const char* Vacuum::find_obstacle(const replica::BackendSize& size) {
+  BackendWriter& writer = file_.writer();
+  const std::uint64_t free_bytes = writer.free_disk_bytes();
+  const std::int64_t copied_bytes = copy_ ? copy_->file_bytes() : 0;
+  if (!has_space_for_copy(size, free_bytes, copied_bytes)) {
+    if (repack_ != Repack::required || !has_space_for_repack(size, free_bytes, copied_bytes)) {
+      return kNoSpaceForCopy;
+    }
+    if (const char* reader = find_reader(); reader != nullptr && is_overdue()) return reader;
+  }
+  if ((!copy_ || is_overdue()) && file_.file().is_locked_by_other_process()) return kFileInUse;
+  return copy_ ? nullptr : BackendCopy::obstacle(writer.database(), file_.file());
+}
+
+void Vacuum::begin_or_keep_copy(const replica::BackendSize& size) {
   const Time now = std::chrono::steady_clock::now();
-  if (copy_ || now < next_copy_) return;
-  if (const char* why = BackendCopy::obstacle(writer.database(), file_.file()))
-    return warn_once(why);
-  if (file_.file().is_locked_by_other_process()) return warn_once(kFileInUse);
+  if (!copy_ && now < next_copy_) return;
+  if (const char* why = find_obstacle(size)) return copy_ ? discard_copy(why) : note_obstacle(why);
+  if (copy_) return;
   copy_ = std::make_unique<BackendCopy>(file_.path(), file_.file());
   copy_begun_ = now;
+  copy_time_ = {};
+  written_bytes_ = 0;
 }
 
 bool Vacuum::prefers_copy(const replica::BackendSize& size, std::int64_t surplus_bytes) {
@@ -109,14 +192,28 @@ Result<Vacuum::Next> Vacuum::advance_copy() {
   BackendWriter& writer = file_.writer();
   std::unique_lock<std::mutex> no_new_scans;
   try {
-    if (!copy_->copy_slice(writer.database())) return Next::step;
+    if (!copy_slices()) return Next::step;
     no_new_scans = OpenScan::hold_off();
-    if (writer.has_long_reader() || file_.file().is_locked_by_other_process()) return Next::wait;
+    if (const char* reader = find_reader()) {
+      obstacle_ = reader;
+      return Next::wait;
+    }
+    const Time begun = std::chrono::steady_clock::now();
     copy_->finish(writer.database());
+    copy_time_ += std::chrono::steady_clock::now() - begun;
   } catch (const SqliteError& error) {
     return give_up_copy(error);
   }
   return install_copy();
+}
+
+// True if the copy has caught up. It runs twice as fast as the writes, so that it always does.
+bool Vacuum::copy_slices() {
+  const Time begun = std::chrono::steady_clock::now();
+  std::size_t slices = 1 + 2 * std::exchange(written_bytes_, 0) / BackendCopy::kSliceBytes;
+  while (slices > 0 && !copy_->copy_slice(file_.writer().database())) --slices;
+  copy_time_ += std::chrono::steady_clock::now() - begun;
+  return slices > 0;
 }
 
 Result<Vacuum::Next> Vacuum::give_up_copy(const SqliteError& error) {
@@ -135,7 +232,13 @@ Vacuum::Next Vacuum::install_copy() {
     back_off(replaced.error().message);
     return Next::wait;
   }
-  packed_sparse_bytes_ = sparse_leaf_bytes(file_.writer().database(), file_.file());
+  if (copy->is_packed()) {
+    file_.writer().mark_as_packed();
+  } else {
+    file_.writer().measure_gaps();
+  }
+  end_repack();
+  failed_copies_ = 0;
   log_.info("rewrote the backend to return free space",
             {{"previous-bytes", old_bytes},
              {"bytes", file_.writer().size().allocated_bytes},
@@ -154,13 +257,16 @@ void Vacuum::discard_copy(const std::string& reason) {
 }
 
 void Vacuum::back_off(const std::string& reason) {
-  const Time now = std::chrono::steady_clock::now();
-  next_copy_ = now + kCopyBackoff * (now - copy_begun_);
-  warn_once(reason);
+  constexpr std::chrono::milliseconds kCopyTimeMin{10};  // also of one that fails at once
+  next_copy_ =
+      std::chrono::steady_clock::now() +
+      (kCopyBackoff << failed_copies_) * std::max<Time::duration>(copy_time_, kCopyTimeMin);
+  failed_copies_ = std::min(failed_copies_ + 1, kCopyBackoffDoublingsMax);
+  note_obstacle(reason);
 }
 
-void Vacuum::warn_once(const std::string& reason) {
-  if (std::exchange(warned_reason_, reason) == reason) return;
+void Vacuum::note_obstacle(const std::string& reason) {
+  if (std::exchange(obstacle_, reason) == reason) return;
   log_.warn("the backend cannot be rewritten now, so free space returns slowly",
             {{"reason", reason}, {"read-by", lock_holders(file_.path())}});
 }

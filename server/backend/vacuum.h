@@ -1,4 +1,4 @@
-// Returns the backend's free pages to the file system, in short steps.
+// Returns the backend's free pages and gaps to the file system, in short steps.
 #pragma once
 
 #include <chrono>
@@ -16,7 +16,8 @@
 namespace quorate::backend {
 
 // Each step takes one of two ways; vacuum_policy.h says which is better.
-// - It copies live data into a new file, which replaces the old one in the end.
+// - It copies live data into a new file, which replaces the old one in the end. Only this way
+//   closes the gaps in used pages, which is called a repack.
 // - It runs SQLite's incremental vacuum. That needs almost no disk space, and others may have the
 //   file open. It changes no row, so a copy can go on afterwards.
 //
@@ -29,18 +30,27 @@ class Vacuum {
   enum class Trigger : std::uint8_t { automatic, request };
   enum class Next : std::uint8_t { step, wait, done };
 
-  Vacuum(BackendFile& file, Log log);  // `file` must outlive this object
+  // How long an obstacle may last before it is reported. Clients give up after five seconds.
+  static constexpr std::chrono::milliseconds kGracePeriod{3000};
 
-  // Sets the goal: all space that is free now returns, except for `kept_bytes`.
+  // `file` must outlive this object.
+  Vacuum(BackendFile& file, Log log, std::chrono::milliseconds grace_period = kGracePeriod);
+
+  // Sets the goal: all space that is free now returns, except for `kept_bytes`. A request also
+  // repacks.
   void begin(Trigger trigger, std::int64_t kept_bytes = 0);
-  // If compactions have left many pages sparse, the next steps repack the rows by a copy. A request
-  // always looks for such pages.
-  void look_for_sparse_pages();
-  [[nodiscard]] bool is_repacking() const { return is_repacking_; }
-  // Fails if the disk is full, or the backend is corrupt (Code::data_loss).
-  // After an incremental vacuum, the file shrinks at the next checkpoint.
+  // Adds a repack to the goal. It stays there for as long as it is worthwhile, also after an error.
+  void begin_repack() { repack_ = Repack::required; }
+  [[nodiscard]] bool is_repacking() const { return repack_ != Repack::none; }
+  // What has prevented that repack for longer than the grace period. Empty if nothing has.
+  [[nodiscard]] const std::string& repack_obstacle() const { return repack_obstacle_; }
+  // Fails if the disk is full, or the backend is corrupt (Code::data_loss). A request never yields
+  // `wait`: it fails with Code::failed_precondition, and later steps are automatic.
+  // After an automatic incremental vacuum, the file shrinks at the next checkpoint.
   [[nodiscard]] Result<Next> step();
 
+  // Call for each transaction of batches.
+  void note_write(std::size_t bytes) { written_bytes_ += bytes; }
   // Call for the rows that a compaction has deleted.
   void note_drop(std::span<const RowNumber> rows);
   // Call if the disk is full, or before the backend's content is replaced.
@@ -48,29 +58,46 @@ class Vacuum {
 
  private:
   using Time = std::chrono::steady_clock::time_point;
+  // A request also closes gaps that are too small to wait or to fail for.
+  enum class Repack : std::uint8_t { none, optional, required };
 
-  [[nodiscard]] Result<Next> shrink(const replica::BackendSize& size, std::int64_t surplus_bytes);
-  [[nodiscard]] Result<Next> repack(const replica::BackendSize& size);
+  [[nodiscard]] Result<Next> shrink(const replica::BackendSize& size);
+  [[nodiscard]] Result<Next> conclude(Next next);
+  [[nodiscard]] bool try_truncate();
+  [[nodiscard]] Result<Next> report_obstacle();
+  [[nodiscard]] bool is_overdue() const;
+  void end_repack();
+  [[nodiscard]] const char* find_reader();
+  [[nodiscard]] const char* find_obstacle(const replica::BackendSize& size);
   void begin_or_keep_copy(const replica::BackendSize& size);
   [[nodiscard]] bool prefers_copy(const replica::BackendSize& size, std::int64_t surplus_bytes);
   [[nodiscard]] Result<Next> advance_copy();
+  [[nodiscard]] bool copy_slices();
   [[nodiscard]] Result<Next> give_up_copy(const SqliteError& error);
   [[nodiscard]] Next install_copy();
   void back_off(const std::string& reason);
-  void warn_once(const std::string& reason);
+  void note_obstacle(const std::string& reason);
 
   BackendFile& file_;
   Log log_;
+  std::chrono::milliseconds grace_period_;
   Trigger trigger_ = Trigger::automatic;
   std::int64_t kept_bytes_ = 0;
   std::int64_t left_bytes_ = 0;          // pages that are freed later wait for the next vacuum
   std::optional<bool> is_copy_cheaper_;  // decided once for each automatic vacuum
-  bool is_repacking_ = false;
-  std::int64_t packed_sparse_bytes_ = 0;  // after the last copy: rows of mixed sizes leave gaps too
+  std::int64_t begun_bytes_ = 0;         // the allocated size at begin()
+  Repack repack_ = Repack::none;
+
   std::unique_ptr<BackendCopy> copy_;
   Time copy_begun_;
-  Time next_copy_;  // the end of the backoff after a failed copy
-  std::string warned_reason_;
+  Time::duration copy_time_{};     // spent in its slices
+  std::size_t written_bytes_ = 0;  // since its last slice
+  int failed_copies_ = 0;          // in a row
+  Time next_copy_;                 // the end of the backoff after a failed copy
+
+  std::string obstacle_;  // the last one that a step has met
+  std::optional<Time> blocked_since_;
+  std::string repack_obstacle_;
 };
 
 }  // namespace quorate::backend

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "server/backend_port/repack_rule.h"
+
 namespace quorate::backend {
 namespace {
 
@@ -30,6 +32,10 @@ bool is_fragmented(const replica::BackendSize& size) {
 
 std::int64_t capped(std::uint64_t bytes) {
   return static_cast<std::int64_t>(std::min<std::uint64_t>(bytes, kUnlimitedBytes));
+}
+
+std::int64_t bytes_of_copy(const replica::BackendSize& size, std::int64_t copied_bytes) {
+  return std::max(size.used_bytes - size.gap_bytes, copied_bytes);
 }
 
 // Both times are in the MiB that a copy could write meanwhile.
@@ -77,16 +83,18 @@ bool is_copy_cheaper(const replica::BackendSize& size, std::int64_t surplus_byte
          kWriteWeight * std::max<std::int64_t>(extra_mib, 0);
 }
 
-// So a copy writes at most four times what it gains, and pages stay about four fifths full.
-bool is_repack_worthwhile(const replica::BackendSize& size, std::int64_t sparse_bytes) {
-  return sparse_bytes >= std::max(size.used_bytes / 5, kSpareBytesMin);
-}
-
 // A disk that is low already gains more from a quick vacuum than it loses to a small copy.
 bool has_space_for_copy(const replica::BackendSize& size, std::uint64_t free_disk_bytes,
                         std::int64_t copied_bytes) {
   const std::int64_t space = capped(free_disk_bytes) + copied_bytes;
-  return std::max(size.used_bytes, copied_bytes) <= std::max(space - kLowDiskBytes, space / 4);
+  return bytes_of_copy(size, copied_bytes) <= std::max(space - kLowDiskBytes, space / 4);
+}
+
+bool has_space_for_repack(const replica::BackendSize& size, std::uint64_t free_disk_bytes,
+                          std::int64_t copied_bytes) {
+  constexpr std::int64_t kWriteBytes = 10'000'000;
+  const std::int64_t space = capped(free_disk_bytes) + copied_bytes;
+  return bytes_of_copy(size, copied_bytes) <= std::max(space - kWriteBytes, space / 2);
 }
 
 void VacuumPolicy::note_write(const replica::BackendSize& size) {
@@ -99,7 +107,6 @@ void VacuumPolicy::note_compaction(Time now) {
   if (cycles_.size() > kCyclesKept) cycles_.pop_front();
   begun_ = now;
   is_whole_ = true;
-  may_be_sparse_ = true;
   growth_bytes_ = 0;
 }
 
@@ -138,9 +145,9 @@ bool VacuumPolicy::stays_fragmented(Time now) const {
          (cycles_.size() >= 2 && time > 2 * second_largest(cycles_, &Cycle::length));
 }
 
-bool VacuumPolicy::should_look_for_sparse_pages(const Facts& facts) {
-  const bool is_near_quota = quota_bytes_ > 0 && facts.size.used_bytes >= quota_bytes_ / 4 * 3;
-  return is_near_quota && !facts.is_compacting && std::exchange(may_be_sparse_, false);
+bool VacuumPolicy::wants_repack(const replica::BackendSize& size) const {
+  return quota_bytes_ > 0 && size.used_bytes >= quota_bytes_ / 4 * 3 &&
+         replica::is_repack_due(size.used_bytes, size.gap_bytes, quota_bytes_ - size.used_bytes);
 }
 
 std::optional<std::int64_t> VacuumPolicy::decide(const Facts& facts) {

@@ -18,12 +18,13 @@ namespace quorate::backend {
 // data that the incremental vacuum would have to move.
 [[nodiscard]] bool is_copy_cheaper(const replica::BackendSize& size, std::int64_t surplus_bytes,
                                    std::int64_t moved_bytes);
-// True if a copy is worth its time, because it fills `sparse_bytes` in used pages.
-[[nodiscard]] bool is_repack_worthwhile(const replica::BackendSize& size,
-                                        std::int64_t sparse_bytes);
 // True if the disk can spare the space for that copy, which has `copied_bytes` so far.
 [[nodiscard]] bool has_space_for_copy(const replica::BackendSize& size,
                                       std::uint64_t free_disk_bytes, std::int64_t copied_bytes);
+// True if the copy fits at all, beside some megabytes for the writes that go on. That is enough for
+// a repack, which has no other way.
+[[nodiscard]] bool has_space_for_repack(const replica::BackendSize& size,
+                                        std::uint64_t free_disk_bytes, std::int64_t copied_bytes);
 
 // A vacuum writes live pages once more, which is wasted if the file soon grows back. A
 // cycle lasts from one compaction to the next. The file keeps as much free space as the last cycles
@@ -54,9 +55,9 @@ class VacuumPolicy {
 
   // Call regularly. If a vacuum is due, returns the free space that it should leave in the file.
   [[nodiscard]] std::optional<std::int64_t> decide(const Facts& facts);
-  // True once after each compaction, and after the start, if the store is near its quota. Sparse
-  // pages count against the quota, and cost little otherwise.
-  [[nodiscard]] bool should_look_for_sparse_pages(const Facts& facts);
+  // Gaps count against the quota, and cost little otherwise. So only a store near its quota is
+  // repacked automatically.
+  [[nodiscard]] bool wants_repack(const replica::BackendSize& size) const;
 
  private:
   struct Cycle {
@@ -72,7 +73,6 @@ class VacuumPolicy {
   std::int64_t used_bytes_ = 0;  // after the last transaction
   std::deque<Cycle> cycles_;     // the last whole ones, oldest first
   std::optional<Time> fragmented_since_;
-  bool may_be_sparse_ = true;
 
   // The current cycle. The first begins at the start, so it is not whole.
   Time begun_;

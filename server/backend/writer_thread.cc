@@ -38,7 +38,7 @@
 // 5. The vacuum (vacuum_state_). It runs in steps, so batches are committed in between.
 //
 //    OFF --VacuumPolicy, or defragment()--> STEPPING --done, or an error--> OFF
-//                                   a long reader | ^ housekeeping
+//                                     an obstacle | ^ housekeeping
 //                                                 v |
 //                                               WAITING
 #include "server/backend/writer_thread.h"
@@ -367,6 +367,7 @@ void WriterThread::commit_queue() {
     part.batches.push_back(std::move(queued.batches[i]));
     part.callbacks.push_back(std::move(queued.callbacks[i]));
     if (bytes < bytes_max && i + 1 < queued.batches.size()) continue;
+    vacuum_.note_write(bytes);
     if (!commit(std::exchange(part, {}))) return;
     bytes = 0;
   }
@@ -376,6 +377,7 @@ bool WriterThread::commit(Queue part) {
   replica::BackendWritten state;
   if (!retry_making_space([&] { state = writer().write(part.batches); })) return false;
   vacuum_policy_.note_write(state.size);
+  consider_repack(state.size);  // the quota may be full before the next tick
   state.size.is_repacking = vacuum_.is_repacking();
   unsynced_commits_.push_back(state.commit_time);
   has_new_commit_ = true;
@@ -418,6 +420,7 @@ void WriterThread::do_housekeeping(Pace pace) {
   const int ticks_max =
       std::exchange(has_new_commit_, false) ? kUnsyncedTicksMax : kUnsyncedTicksMin;
   retry([&] {
+    refresh_gaps();
     consider_vacuum(pace);
     retry_checkpoint();
     if (!unsynced_commits_.empty() && ++unsynced_ticks_ >= ticks_max) checkpoint();
@@ -495,6 +498,8 @@ void WriterThread::drop_slice(Deletion job) {
   if (job.rows.is_empty()) --compactions_;
   retry([&] {
     if (writer().wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
+    if (job.rows.is_empty() && writer().has_stale_gaps()) writer().measure_gaps();
+    state.size = writer().size();
     // The next compaction may begin before the next tick.
     if (compactions_ == 0) consider_vacuum(Pace::busy);
   });
@@ -504,14 +509,31 @@ void WriterThread::drop_slice(Deletion job) {
   });
 }
 
+// Leases and v2 keys leave gaps without a compaction. Measuring them takes at most 1% of the time.
+void WriterThread::refresh_gaps() {
+  const auto begun = Clock::now();
+  if (compactions_ > 0 || begun < gaps_due_ || !writer().has_stale_gaps()) return;
+  writer().measure_gaps();
+  gaps_due_ = begun + 100 * (Clock::now() - begun);
+  if (unsynced_commits_.empty()) checkpoint();  // tells the replica; otherwise one follows soon
+}
+
+void WriterThread::consider_repack(const replica::BackendSize& size) {
+  if (compactions_ > 0 || vacuum_.is_repacking() || !vacuum_policy_.wants_repack(size)) return;
+  if (defragment_begun_) return;  // or a series of repacks could keep the request from ending
+  vacuum_.begin_repack();
+  post_vacuum_step();
+}
+
 void WriterThread::consider_vacuum(Pace pace) {
   const replica::BackendSize size = writer().size();
   has_free_pages_ = std::cmp_greater(unused_bytes(size), options_.checkpoint_bytes);
   const VacuumPolicy::Facts facts{Clock::now(), pace == Pace::idle, size,
                                   writer().free_disk_bytes(), compactions_ > 0};
   const std::optional<std::int64_t> kept_bytes = vacuum_policy_.decide(facts);
-  if (vacuum_policy_.should_look_for_sparse_pages(facts)) vacuum_.look_for_sparse_pages();
-  if (vacuum_state_ == VacuumState::stepping) return;
+  const bool is_stepping = vacuum_state_ == VacuumState::stepping;
+  consider_repack(size);
+  if (is_stepping) return;
   if (kept_bytes) vacuum_.begin(Vacuum::Trigger::automatic, *kept_bytes);
   if (kept_bytes || vacuum_.is_repacking() || vacuum_state_ == VacuumState::waiting)
     post_vacuum_step();
@@ -519,7 +541,7 @@ void WriterThread::consider_vacuum(Pace pace) {
 
 // Goes through the main thread: only it knows whether the writer thread still accepts work.
 void WriterThread::post_vacuum_step() {
-  vacuum_state_ = VacuumState::stepping;
+  if (std::exchange(vacuum_state_, VacuumState::stepping) == VacuumState::stepping) return;
   executor_.post([this] { thread_.post([this] { vacuum_step(); }); });
 }
 
@@ -537,8 +559,9 @@ void WriterThread::vacuum_step() {
   };
   if (is_closing_) return;
   if (!retry(step)) next = Error{Code::data_loss, "the backend is corrupt"};
-  if (next && *next == Vacuum::Next::step) return post_vacuum_step();
   vacuum_state_ = next && *next == Vacuum::Next::wait ? VacuumState::waiting : VacuumState::off;
+  if (next && *next == Vacuum::Next::step) return post_vacuum_step();
+  executor_.post([this, obstacle = vacuum_.repack_obstacle()] { repack_obstacle_ = obstacle; });
   const Status status = next ? Status{} : next.error();
   if (!next && next.error().code == Code::data_loss && on_corruption_ && !is_halted_) {
     executor_.post(

@@ -98,6 +98,8 @@ class WriterThread {
   void warn_of_long_reader();
   void drop_slice(Deletion job);
   void consider_vacuum(Pace pace);
+  void consider_repack(const replica::BackendSize& size);
+  void refresh_gaps();
   void post_vacuum_step();
   void vacuum_step();
 
@@ -113,7 +115,8 @@ class WriterThread {
   Vacuum vacuum_{file_, log_};
   VacuumState vacuum_state_ = VacuumState::off;
   std::optional<std::chrono::steady_clock::time_point> defragment_begun_;
-  int compactions_ = 0;  // under way
+  int compactions_ = 0;                             // under way
+  std::chrono::steady_clock::time_point gaps_due_;  // when housekeeping may measure them again
   // The durations of the commits since the last checkpoint, and the ticks since the first of them.
   std::vector<std::chrono::nanoseconds> unsynced_commits_;
   int unsynced_ticks_ = 0;

@@ -10,6 +10,7 @@ backend_test = executable(
   'gathered_writes_test.cc',
   'manifest_test.cc',
   'mapped_rows_test.cc',
+  'page_gaps_test.cc',
   'refusal_test.cc',
   'row_loader_test.cc',
   'row_reader_test.cc',

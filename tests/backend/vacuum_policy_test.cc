@@ -269,6 +269,27 @@ TEST_CASE("a copy does not fill the disk") {
   CHECK(has_space_for_copy({750 * kMB, 16 * kMB}, 100 * kMB, 0));
 }
 
+TEST_CASE("a repack may take most of a small disk's free space") {
+  const replica::BackendSize size{.used_bytes = 30 * kMB, .gap_bytes = 12 * kMB};
+  CHECK_FALSE(has_space_for_copy(size, 30 * kMB, 0));
+  CHECK(has_space_for_repack(size, 30 * kMB, 0));
+  CHECK(has_space_for_repack(size, 15 * kMB, 15 * kMB));
+  CHECK_FALSE(has_space_for_repack(size, 20 * kMB, 0));
+}
+
+TEST_CASE("the closer a store is to its quota, the smaller the gaps that start a repack") {
+  const auto repacks = [](std::int64_t used, std::int64_t gaps) {
+    return VacuumPolicy{{}, 100 * kMB}.wants_repack(
+        {.used_bytes = used * kMB, .gap_bytes = gaps * kMB});
+  };
+  CHECK_FALSE(repacks(70, 30));
+  CHECK(repacks(80, 16));
+  CHECK_FALSE(repacks(90, 9));
+  CHECK(repacks(95, 5));
+  CHECK(repacks(120, 3));
+  CHECK_FALSE(repacks(120, 2));
+}
+
 TEST_CASE("a small surplus is not worth a vacuum") {
   SimulatedBackend backend;
   backend.compact(5 * kMB);

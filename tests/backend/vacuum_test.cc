@@ -21,6 +21,13 @@ using namespace quorate::backend::testing;
 
 namespace {
 
+Result<Vacuum::Next> run_steps(Vacuum& vacuum) {
+  for (;;) {
+    auto next = vacuum.step();
+    if (!next || *next != Vacuum::Next::step) return next;
+  }
+}
+
 // The rows 3001 to 4000 take 10 MB, and 30 MB are free. A copy needs three slices.
 struct VacuumFixture {
   VacuumFixture() {
@@ -38,12 +45,7 @@ struct VacuumFixture {
     REQUIRE(*vacuum.step() == Vacuum::Next::step);
     REQUIRE(has_copy());
   }
-  Result<Vacuum::Next> run() {
-    for (;;) {
-      auto next = vacuum.step();
-      if (!next || *next != Vacuum::Next::step) return next;
-    }
-  }
+  Result<Vacuum::Next> run() { return run_steps(vacuum); }
   void check_finishes() {
     REQUIRE(*run() == Vacuum::Next::done);
     file.writer().checkpoint();
@@ -68,7 +70,7 @@ struct VacuumFixture {
                      before_rename();
                      rename();
                    }};
-  Vacuum vacuum{file, Log{}};
+  Vacuum vacuum{file, Log{}, std::chrono::seconds{0}};
   ino_t first_inode = status().st_ino;
 };
 
@@ -76,32 +78,91 @@ struct VacuumFixture {
 struct SparseFixture {
   SparseFixture() {
     write_rows(file.writer(), 1, 30'000, 1, std::string(200, 'v'));
+    drop_of_five({2, 3, 4});
+    sparse_bytes = used_bytes();
+  }
+  void drop_of_five(std::initializer_list<std::int64_t> places) {
     std::vector<RowNumber> rows;
-    for (std::int64_t row = 1; row < 30'000; ++row) {
-      if (row % 5 >= 2) rows.emplace_back(row);
+    for (std::int64_t first = 0; first < 30'000; first += 5) {
+      for (const std::int64_t place : places) rows.emplace_back(first + place);
     }
     file.writer().drop(rows);
+    vacuum.note_drop(rows);
   }
-  std::int64_t used_after_request() {
+  Result<Vacuum::Next> request() {
     vacuum.begin(Vacuum::Trigger::request);
-    while (*vacuum.step() == Vacuum::Next::step) {
-    }
-    return file.writer().size().used_bytes;
+    return run_steps(vacuum);
   }
+  std::int64_t used_bytes() { return file.writer().size().used_bytes; }
 
   TempDir dir;
-  BackendFile file{options_for(dir.file("table.db")), nullptr,
-                   [](FunctionRef<void()> rename) { rename(); }};
-  Vacuum vacuum{file, Log{}};
+  BackendFile file{options_for(dir.file("table.db"))};
+  Vacuum vacuum{file, Log{}, std::chrono::seconds{0}};
+  std::int64_t sparse_bytes = 0;
 };
 
 }  // namespace
 
 TEST_CASE_FIXTURE(SparseFixture, "a request repacks sparse pages, and leaves packed ones alone") {
-  const std::int64_t before = file.writer().size().used_bytes;
-  CHECK(used_after_request() < before / 2);
-  vacuum.look_for_sparse_pages();
-  CHECK_FALSE(vacuum.is_repacking());
+  CHECK(*request() == Vacuum::Next::done);
+  CHECK(used_bytes() < sparse_bytes / 2);
+  const Database snapshot{file.path(), Database::Access::scan};
+  CHECK(*request() == Vacuum::Next::done);
+}
+
+TEST_CASE_FIXTURE(SparseFixture, "a request names what prevents the repack") {
+  std::optional<Database> other;
+  std::string reason;
+  SUBCASE("a snapshot") {
+    other.emplace(file.path(), Database::Access::scan);
+    reason = "a snapshot or a verification is reading the file";
+  }
+  SUBCASE("a program without a lock") {
+    other.emplace(file.path(), Database::Access::write);
+    reason = kFileInUse;
+  }
+  CHECK(request().error().message.ends_with(reason));
+  CHECK(vacuum.repack_obstacle() == reason);
+  CHECK(*run_steps(vacuum) == Vacuum::Next::wait);
+  drop_of_five({1});  // leaves gaps in a copy that waits
+  other.reset();
+  CHECK(*request() == Vacuum::Next::done);
+  CHECK(used_bytes() < sparse_bytes / 4);
+  CHECK(vacuum.repack_obstacle().empty());
+}
+
+TEST_CASE_FIXTURE(SparseFixture, "a request waits for a short snapshot") {
+  Vacuum patient{file, Log{}, std::chrono::hours{1}};
+  patient.begin(Vacuum::Trigger::request);
+  {
+    const Database snapshot{file.path(), Database::Access::scan};
+    for (int steps = 0; steps < 10; ++steps) REQUIRE(*patient.step() == Vacuum::Next::step);
+    CHECK(patient.repack_obstacle().empty());
+  }
+  CHECK(*run_steps(patient) == Vacuum::Next::done);
+  CHECK(used_bytes() < sparse_bytes / 2);
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a request fails while a reader keeps the file from shrinking") {
+  {
+    Database snapshot{path, Database::Access::scan};
+    const Transaction reading{snapshot};
+    (void)snapshot.number("SELECT max(row) FROM revisions");
+    vacuum.begin(Vacuum::Trigger::request);
+    CHECK(run().error().code == Code::failed_precondition);
+  }
+  vacuum.begin(Vacuum::Trigger::request);
+  check_finishes();
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a copy catches up with writes that exceed its slices") {
+  begin_copy();
+  for (std::int64_t first = 4001; first < 6000 && has_copy(); first += 500) {
+    write_rows(file.writer(), first, 500, 2, std::string(10'000, 'v'));
+    vacuum.note_write(5'000'000);
+    REQUIRE(vacuum.step().has_value());
+  }
+  CHECK(is_replaced());
 }
 
 TEST_CASE_FIXTURE(VacuumFixture, "a copy has the writes and compactions that came meanwhile") {

@@ -1,6 +1,6 @@
 #include "server/inspect/listing.h"
 
-#include "server/mvcc/key_changes.h"
+#include "server/mvcc/slices/effort.h"
 
 namespace quorate::inspect {
 namespace {
@@ -9,43 +9,39 @@ namespace {
 constexpr std::size_t kPageBytes = std::size_t{1} << 20;
 constexpr std::size_t kBytesPerEntry = 32;  // besides its key
 // A page of the default length fits into one slice, so that no write ends its skipping.
-constexpr std::int64_t kWorkPerSearch = 5;
+constexpr std::size_t kWorkPerSearch = 6;
 
 }  // namespace
 
 bool Listing::advance(const mvcc::KeyIndex& index, Revision newest) {
   const bool may_skip = query_.at == newest && query_.contains.empty();
-  for (work_left_ = kWorkPerSlice; !spans_.is_empty() && next_.empty();) {
-    if (work_left_ <= 0) return false;
-    work_left_ -= kWorkPerSearch;
-    walk_first_span(index, may_skip);
+  for (mvcc::Effort effort{kWorkPerSlice}; !spans_.is_empty() && next_.empty();) {
+    if (effort.is_spent()) return false;
+    effort.spend(kWorkPerSearch);
+    walk_first_span(index, effort, may_skip);
   }
   return true;
 }
 
-void Listing::walk_first_span(const mvcc::KeyIndex& index, bool may_skip) {
+void Listing::walk_first_span(const mvcc::KeyIndex& index, mvcc::Effort& effort, bool may_skip) {
   using Visit = mvcc::KeyIndex::Visit;
   Then then = Then::go_on;
-  std::string last;
-  index.visit_changes(spans_.first(), [&](std::string_view key, const mvcc::KeyChanges& changes) {
-    work_left_ -= work_of(key);
-    then = look_at(key, changes, may_skip);
-    if (then == Then::go_on && work_left_ <= 0) then = Then::pause;
-    if (then == Then::go_on) return Visit::go_on;
-    last = key;
-    return Visit::stop;
-  });
-  if (then == Then::go_on) return spans_.drop_first();
-  spans_.drop_before(last + '\0');
+  const auto visit = [&](const mvcc::Found& put) {
+    effort.spend(static_cast<std::size_t>(work_of(put.key)) - 1);  // the index spends one unit
+    then = look_at(put, may_skip);
+    return then == Then::go_on ? Visit::go_on : Visit::stop;
+  };
+  const auto last = index.visit(spans_.first(), query_.at, visit, &effort);
+  if (!last) return spans_.drop_first();
+  spans_.drop_before(*last + '\0');
   if (then == Then::skip_folder) {
     entries_.back().keys += spans_.take_folder(entries_.back().key, index);
   }
 }
 
-Listing::Then Listing::look_at(std::string_view key, const mvcc::KeyChanges& changes,
-                               bool may_skip) {
-  const auto put = changes.put_at(query_.at);
-  if (!put || find_in(key, query_.contains) == std::string_view::npos) return Then::go_on;
+Listing::Then Listing::look_at(const mvcc::Found& put, bool may_skip) {
+  const std::string_view key = put.key;
+  if (find_in(key, query_.contains) == std::string_view::npos) return Then::go_on;
   if (!entries_.empty() && entries_.back().keys > 0 && key.starts_with(entries_.back().key)) {
     ++entries_.back().keys;
     return Then::go_on;
@@ -58,7 +54,7 @@ Listing::Then Listing::look_at(std::string_view key, const mvcc::KeyChanges& cha
   }
   bytes_ += name.size() + kBytesPerEntry;
   if (folder.empty()) {
-    entries_.push_back({std::string{key}, 0, put->main(), put->row()});
+    entries_.push_back({std::string{key}, 0, put.mod_revision, put.row});
     return Then::go_on;
   }
   entries_.push_back({std::string{folder}, 1});

@@ -45,15 +45,14 @@ class Listing {
  private:
   enum class Then : std::uint8_t { go_on, pause, skip_folder };
 
-  void walk_first_span(const mvcc::KeyIndex& index, bool may_skip);
-  [[nodiscard]] Then look_at(std::string_view key, const mvcc::KeyChanges& changes, bool may_skip);
+  void walk_first_span(const mvcc::KeyIndex& index, mvcc::Effort& effort, bool may_skip);
+  [[nodiscard]] Then look_at(const mvcc::Found& put, bool may_skip);
 
   KeySpans spans_;
   Query query_;
   std::vector<Entry> entries_;
   std::size_t bytes_ = 0;
   std::string next_;
-  std::int64_t work_left_ = 0;  // in this slice
 };
 
 }  // namespace quorate::inspect

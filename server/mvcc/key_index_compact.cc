@@ -107,7 +107,7 @@ bool KeyIndex::keeps_any_at(Revision at) const {
     for (std::uint32_t i = 0; i < leaf.count(); ++i) {
       if (keeps_any(Entry{leaf.cell(i)}, at)) return true;
     }
-  } while (path.next_leaf());
+  } while (path.next_leaf(at.prev()));  // a tombstone at `at` itself is kept
   return false;
 }
 

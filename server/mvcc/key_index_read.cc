@@ -8,6 +8,7 @@
 
 namespace quorate::mvcc {
 
+using keytree::Cell;
 using keytree::Change;
 using keytree::Entry;
 using keytree::History;
@@ -78,10 +79,11 @@ Span span_of(const Node& leaf, const KeyRange& range) {
   return {begin, leaf.count()};
 }
 
-// Histories are scattered over the heap. Prefetching lets their cache misses overlap.
-void prefetch_histories(const Node& leaf, const Span& span) {
+// Histories are scattered over the heap. Prefetching lets their cache misses overlap. A read at
+// `at` does not need the histories of the keys that were deleted by then.
+void prefetch_histories(const Node& leaf, const Span& span, Revision at = {}) {
   for (std::uint32_t i = span.begin; i < span.end; ++i) {
-    if (const Entry entry{leaf.cell(i)}; entry.has_history()) {
+    if (const Entry entry{leaf.cell(i)}; entry.has_history() && !entry.cell().is_dead_at(at)) {
       __builtin_prefetch(entry.history());
     }
   }
@@ -103,7 +105,8 @@ Path seek_behind(const keytree::Tree& tree, const KeyRange& range) {
 // Visits entry `i` of the leaf if its key exists at `at`. False if the walk ends there.
 [[gnu::always_inline]] inline bool look_at(const Node& leaf, std::uint32_t i, KeyReader& keys,
                                            Revision at, KeyIndex::Visitor visitor, Effort* effort) {
-  if (auto found = seen_at(Entry{leaf.cell(i)}, at)) {
+  const Cell cell = leaf.cell(i);
+  if (auto found = cell.is_dead_at(at) ? std::nullopt : seen_at(Entry{cell}, at)) {
     found->key = keys.key(i);
     if (visitor(*found) == KeyIndex::Visit::stop) return false;
   }
@@ -147,12 +150,12 @@ KeyIndex::Last KeyIndex::visit(const KeyRange& range, Revision at, Visitor visit
     const Node& leaf = path.leaf();
     const Span span = span_of(leaf, range);
     keys.enter(leaf);
-    prefetch_histories(leaf, span);
+    prefetch_histories(leaf, span, at);
     for (std::uint32_t i = span.begin; i < span.end; ++i) {
       if (!look_at(leaf, i, keys, at, visitor, effort)) return std::string{keys.key(i)};
     }
     if (span.end < leaf.count()) return {};
-  } while (path.next_leaf());
+  } while (path.next_leaf(at));
   return {};
 }
 
@@ -166,12 +169,12 @@ KeyIndex::Last KeyIndex::visit_back(const KeyRange& range, Revision at, Visitor 
     const Node& leaf = path.leaf();
     const Span span = span_of(leaf, range);
     keys.enter(leaf);
-    prefetch_histories(leaf, span);
+    prefetch_histories(leaf, span, at);
     for (std::uint32_t i = span.end; i > span.begin; --i) {
       if (!look_at(leaf, i - 1, keys, at, visitor, effort)) return std::string{keys.key(i - 1)};
     }
     if (span.begin > 0) return {};
-  } while (path.previous_leaf());
+  } while (path.previous_leaf(at));
   return {};
 }
 

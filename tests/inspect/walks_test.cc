@@ -75,7 +75,7 @@ TEST_CASE("a listing skips folders at the newest revision, and counts them in sl
   }
 }
 
-TEST_CASE("a listing passes deleted keys in slices") {
+TEST_CASE("a listing skips deleted keys in bulk, and passes later keys in slices") {
   Filled filled;
   for (std::int64_t i = 0; i < kMany; ++i) {
     filled.put(numbered("a/", i));
@@ -83,9 +83,13 @@ TEST_CASE("a listing passes deleted keys in slices") {
   }
   filled.put("b");
   Listing listing{all_keys(), {"/", "", 10, filled.newest}};
-  CHECK(slices_of(listing, filled) >= 3);
+  filled.remove("b");
+  CHECK(slices_of(listing, filled) == 1);
   REQUIRE(listing.entries().size() == 1);
   CHECK(listing.entries()[0].key == "b");
+  Listing before{all_keys(), {"/", "", 10, Revision{1}}};
+  CHECK(slices_of(before, filled) >= 3);
+  CHECK(before.entries().empty());
 }
 
 TEST_CASE("a folder, and the history of one key, may lie in several chunks") {

@@ -9,6 +9,7 @@
 #include <doctest/doctest.h>
 
 #include "server/mvcc/key_changes.h"
+#include "server/mvcc/slices/effort.h"
 
 using quorate::Revision;
 using quorate::RowNumber;
@@ -401,4 +402,40 @@ TEST_CASE("the changes of a key omit the rows that a compaction under way will d
   CHECK(kept_by(4) == "753");
   CHECK(kept_by(5) == "75");  // a watch from the compacted revision still gets this deletion
   CHECK(kept_by(6) == "7");
+}
+
+TEST_CASE("a walk skips the keys that were deleted before its revision, while writes go on") {
+  IndexFixture f;
+  std::int64_t main = 1;
+  const auto lock_and_unlock = [&](int first, int count) {
+    for (int i = first; i < first + count; ++i) {
+      const std::string key = "lock/" + std::to_string(i * 7919 % 100'003);  // scattered
+      f.put(key, ++main);
+      f.remove(key, ++main);
+    }
+  };
+  lock_and_unlock(0, 50'000);
+  f.put("lock/5-held", ++main);
+  const Revision at{main};
+  SUBCASE("at the newest revision") {}
+  SUBCASE("behind it") {
+    f.remove("lock/5-held", ++main);
+    lock_and_unlock(50'000, 3);
+  }
+  SUBCASE("in a loaded index") {
+    std::string bytes;
+    REQUIRE(!f.index.save_slice("", SIZE_MAX, bytes));
+    f.index = KeyIndex::load(bytes).value();
+  }
+  f.index.check_invariants();
+  for (const auto walk : {&KeyIndex::visit, &KeyIndex::visit_back}) {
+    std::string found;
+    const auto note = [&](const Found& each) {
+      found += each.key;
+      return KeyIndex::Visit::go_on;
+    };
+    quorate::mvcc::Effort effort{1000};
+    CHECK(!(f.index.*walk)(KeyRange::bounded("lock/", "lock0"), at, note, &effort));
+    CHECK(found == "lock/5-held");
+  }
 }

@@ -168,7 +168,7 @@ TEST_CASE("a transaction in slices does the same as at once, and no reader sees 
   }
 }
 
-TEST_CASE("deleted keys count as work, in compares, ranges and deletions") {
+TEST_CASE("compares, ranges and deletions skip deleted keys in bulk") {
   NoLeases leases;
   Store store{std::size_t{1} << 30, leases};
   fill_store(store, 3000);
@@ -181,6 +181,9 @@ TEST_CASE("deleted keys count as work, in compares, ranges and deletions") {
   SUBCASE("range") {
     txn.success.emplace_back(RangeOp{.limit = 1});
   }
+  SUBCASE("descending range") {
+    txn.success.emplace_back(RangeOp{.order = SortOrder::descend});
+  }
   SUBCASE("deletion") {
     txn.success.emplace_back(DeleteOp{});
   }
@@ -190,7 +193,7 @@ TEST_CASE("deleted keys count as work, in compares, ranges and deletions") {
   for (Effort effort{100}; run.advance(effort, wanted) != Progress::done; effort = Effort{100}) {
     ++slices;
   }
-  CHECK(slices >= 30);
+  CHECK(slices <= 3);
   CHECK(run.take_outcome()->succeeded);
 }
 

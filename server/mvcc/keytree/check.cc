@@ -48,7 +48,8 @@ struct Tree::Checker {
       return 1;
     }
     history(*entry.history());
-    ENSURE(entry.is_live() != entry.history()->newest().is_tombstone());
+    ENSURE(entry.cell() == Entry::with(entry.history()).cell());
+    ENSURE(entry.cell().dead_since() <= tree.last_deletion_);
     return entry.is_live() ? 1 : 0;
   }
 
@@ -87,6 +88,10 @@ struct Tree::Checker {
     const Child child = Child::from(inner.cell(i));
     const std::uint64_t live = node(*child.node, level + 1, begin, child_end);
     ENSURE(live == child.live);
+    ENSURE(inner.cell(i).is_dead() == (live == 0));
+    for (std::uint32_t below = 0; live == 0 && below < child.node->count(); ++below) {
+      ENSURE(child.node->cell(below).is_dead_at(child.dead_since));
+    }
     return live;
   }
 };

@@ -12,24 +12,34 @@ Child Path::child(std::size_t level) const {
   return Child::from(steps_[level].node->cell(steps_[level].at));
 }
 
-bool Path::next_leaf() {
-  std::size_t level = levels_ - 1;  // of the lowest node with a further child, plus one
-  while (level > 0 && steps_[level - 1].at + 1 == steps_[level - 1].node->count()) --level;
-  if (level == 0) return false;
-  ++steps_[level - 1].at;
-  for (; level < levels_; ++level) steps_[level] = {child(level - 1).node, 0};
-  is_exact_ = false;
+bool Path::next_leaf(std::optional<Revision> at) {
+  return move(Direction::forward, at);
+}
+
+bool Path::previous_leaf(std::optional<Revision> at) {
+  if (!move(Direction::backward, at)) return false;
+  steps_[levels_ - 1].at = leaf().count();
   return true;
 }
 
-bool Path::previous_leaf() {
-  std::size_t level = levels_ - 1;
-  while (level > 0 && steps_[level - 1].at == 0) --level;
+bool Path::move(Direction direction, std::optional<Revision> at) {
+  const std::int64_t stride = direction == Direction::forward ? 1 : -1;
+  // Moves `step` to the first child from `i` on that is not skipped, if there is one.
+  const auto find_child = [&](Step& step, std::int64_t i) {
+    for (; i >= 0 && i < step.node->count(); i += stride) {
+      if (at && step.node->cell(static_cast<std::uint32_t>(i)).is_dead_at(*at)) continue;
+      step.at = static_cast<std::uint32_t>(i);
+      return true;
+    }
+    return false;
+  };
+  std::size_t level = levels_ - 1;  // of the lowest node with a further child, plus one
+  while (level > 0 && !find_child(steps_[level - 1], steps_[level - 1].at + stride)) --level;
   if (level == 0) return false;
-  --steps_[level - 1].at;
   for (; level < levels_; ++level) {
-    Node* node = child(level - 1).node;
-    steps_[level] = {node, level + 1 == levels_ ? node->count() : node->count() - 1};
+    Step& step = steps_[level] = {child(level - 1).node, 0};
+    // A subtree's mark may be later than those of all its children. Then any child will do.
+    if (level + 1 < levels_) find_child(step, stride > 0 ? 0 : step.node->count() - 1);
   }
   is_exact_ = false;
   return true;

@@ -1,5 +1,6 @@
 #include "server/mvcc/keytree/tree.h"
 
+#include <algorithm>
 #include <array>
 
 #include "common/ensure.h"
@@ -67,11 +68,21 @@ Path Tree::seek_end() const {
 
 std::uint64_t Tree::live_in(NodeKind kind, const Node& node, std::uint32_t end) {
   std::uint64_t live = 0;
-  for (std::uint32_t i = 0; i < end; ++i) {
-    const Cell cell = node.cell(i);
-    live += kind == NodeKind::inner ? Child::from(cell).live : Entry{cell}.is_live() ? 1 : 0;
+  if (kind == NodeKind::inner) {
+    for (std::uint32_t i = 0; i < end; ++i) live += Child::from(node.cell(i)).live;
+  } else {
+    for (std::uint32_t i = 0; i < end; ++i) live += node.cell(i).is_dead() ? 0 : 1;
   }
   return live;
+}
+
+Child Tree::child_of(NodeKind kind, Node* node) {
+  Child child{node, live_in(kind, *node, node->count())};
+  if (kind == NodeKind::leaf && child.live == node->count()) return child;
+  for (std::uint32_t i = 0; i < node->count(); ++i) {
+    child.dead_since = std::max(child.dead_since, node->cell(i).dead_since());
+  }
+  return child;
 }
 
 std::uint64_t Tree::live_before(std::string_view key) const {
@@ -91,13 +102,24 @@ std::size_t Tree::bytes_max(NodeKind kind) const {
   return kind == NodeKind::leaf ? limits_.leaf_bytes_max : limits_.inner_bytes_max;
 }
 
-void Tree::add_live(const Path& path, std::int64_t change) {
-  live_ += static_cast<std::uint64_t>(change);
+void Tree::add_live(const Path& path, std::uint64_t count) {
+  if (count == 0) return;
+  live_ += count;
   for (std::size_t level = 0; level + 1 < path.levels(); ++level) {
     const Path::Step& step = path.step(level);
-    Child child = path.child(level);
-    child.live += static_cast<std::uint64_t>(change);
-    step.node->set_cell(step.at, child.cell());
+    const Cell cell = step.node->cell(step.at);
+    step.node->set_cell(step.at, {cell.first, Child::from(cell).live + count});
+  }
+}
+
+// A restore may delete keys out of order, so a subtree's mark is the latest deletion of the tree.
+void Tree::add_dead(const Path& path, Revision at, std::uint64_t lost) {
+  last_deletion_ = std::max(last_deletion_, at);
+  live_ -= lost;
+  for (std::size_t level = 0; level + 1 < path.levels(); ++level) {
+    const Path::Step& step = path.step(level);
+    const Child child = path.child(level);
+    step.node->set_cell(step.at, Child{child.node, child.live - lost, last_deletion_}.cell());
   }
 }
 
@@ -107,15 +129,15 @@ void Tree::replace(const Path& path, std::size_t level, Node* node) {
     return;
   }
   const Path::Step& above = path.step(level - 1);
-  above.node->set_cell(above.at, Child{node, path.child(level - 1).live}.cell());
+  above.node->set_cell(above.at, {Child{node}.cell().first, above.node->cell(above.at).second});
 }
 
 void Tree::update(const Path& path, const Entry& entry) {
   ENSURE(path.is_exact());
-  const int before = path.entry().is_live() ? 1 : 0;
-  const int after = entry.is_live() ? 1 : 0;
+  const bool was_live = path.entry().is_live();
   path.step(path.levels() - 1).node->set_cell(path.at(), entry.cell());
-  if (before != after) add_live(path, after - before);
+  if (!entry.is_live()) return add_dead(path, entry.cell().dead_since(), was_live ? 1 : 0);
+  if (!was_live) add_live(path, 1);
 }
 
 void Tree::set_same_life(const Path& path, std::uint32_t i, const Entry& entry) {
@@ -125,7 +147,11 @@ void Tree::set_same_life(const Path& path, std::uint32_t i, const Entry& entry) 
 
 void Tree::insert(const Path& path, std::string_view key, const Entry& entry) {
   ENSURE(!path.is_exact());
-  if (entry.is_live()) add_live(path, 1);
+  if (entry.is_live()) {
+    add_live(path, 1);
+  } else {
+    add_dead(path, entry.cell().dead_since(), 0);
+  }
   if (root_ == nullptr) {
     const NodeMaker::Item only{key, nullptr, entry.cell()};
     root_ = maker_.make(NodeKind::leaf, {&only, 1});
@@ -138,10 +164,12 @@ void Tree::insert(const Path& path, std::string_view key, const Entry& entry) {
 
 void Tree::append_leaf(std::span<const NodeMaker::Item> items) {
   Node* leaf = maker_.make(NodeKind::leaf, items);
-  const Child child{leaf, live_in(NodeKind::leaf, *leaf, leaf->count())};
+  const Child child = child_of(NodeKind::leaf, leaf);
   const Path path = seek_end();
   ++nodes_;
-  add_live(path, static_cast<std::int64_t>(child.live));
+  const Child before = levels_ > 1 ? path.child(levels_ - 2) : Child{};
+  add_live(path, child.live);
+  add_dead(path, child.dead_since, 0);
   if (root_ == nullptr) {
     root_ = leaf;
     levels_ = 1;
@@ -151,11 +179,9 @@ void Tree::append_leaf(std::span<const NodeMaker::Item> items) {
   const std::string_view separator =
       NodeMaker::separator(path.leaf().key(path.at() - 1, buffer), items.front().key);
   if (levels_ == 1) return grow_root(NodeKind::leaf, {root_, leaf, std::string{separator}});
-  // add_live() has counted the new keys for the leaf before.
+  // The new keys were counted for the leaf before.
   const std::size_t parent = levels_ - 2;
   const Path::Step& above = path.step(parent);
-  Child before = path.child(parent);
-  before.live -= child.live;
   above.node->set_cell(above.at, before.cell());
   insert_at(path, parent, above.at + 1, separator, child.cell());
 }
@@ -175,16 +201,16 @@ void Tree::insert_at(const Path& path, std::size_t level, std::uint32_t at, std:
     grow_root(kind, halves);
     return;
   }
-  const Child left{halves.left, live_in(kind, *halves.left, halves.left->count())};
-  const Child right{halves.right, live_in(kind, *halves.right, halves.right->count())};
+  const Child left = child_of(kind, halves.left);
+  const Child right = child_of(kind, halves.right);
   const Path::Step& above = path.step(level - 1);
   above.node->set_cell(above.at, left.cell());
   insert_at(path, level - 1, above.at + 1, halves.separator, right.cell());
 }
 
 void Tree::grow_root(NodeKind kind, const NodeMaker::Halves& halves) {
-  const Child left{halves.left, live_in(kind, *halves.left, halves.left->count())};
-  const Child right{halves.right, live_in(kind, *halves.right, halves.right->count())};
+  const Child left = child_of(kind, halves.left);
+  const Child right = child_of(kind, halves.right);
   const std::array<NodeMaker::Item, 2> both{
       NodeMaker::Item{{}, nullptr, left.cell()},
       NodeMaker::Item{halves.separator, nullptr, right.cell()},
@@ -236,7 +262,7 @@ void Tree::merge_if_small(const Path& path, std::size_t level) {
   Node* both = maker_.merge(kind, left.node, separator, right.node, bytes_max(kind) * 3 / 4);
   if (both == nullptr) return;
   --nodes_;
-  above.node->set_cell(right_at - 1, Child{both, left.live + right.live}.cell());
+  above.node->set_cell(right_at - 1, child_of(kind, both).cell());
   erase_at(path, level - 1, {&right_at, 1});
 }
 

@@ -1,5 +1,6 @@
 // The counted B+ tree over packed nodes. Each child in an inner node comes with the number of live
 // keys below it, so that a key's rank, and with two ranks the count of a range, costs one descent.
+// A child without live keys tells since when it has had none, so that a walk can skip it.
 #pragma once
 
 #include <array>
@@ -37,14 +38,17 @@ class Path {
   [[nodiscard]] Entry entry() const { return Entry{leaf().cell(at())}; }
 
   // Move to the start of the next leaf, or to the end of the previous one. If there is no such
-  // leaf, they return false and leave the path unchanged.
-  bool next_leaf();
-  bool previous_leaf();
+  // leaf, they return false and leave the path unchanged. They skip subtrees whose keys were all
+  // deleted at or before `at`; by default, none.
+  bool next_leaf(std::optional<Revision> at = {});
+  bool previous_leaf(std::optional<Revision> at = {});
   // Where the next leaf begins: no key before this one is in it. Nothing for the last leaf.
   [[nodiscard]] std::optional<std::string> next_leaf_key() const;
 
  private:
   friend class Tree;
+  enum class Direction : std::uint8_t { forward, backward };
+  bool move(Direction direction, std::optional<Revision> at);
   void push(Node* node, std::uint32_t at);
   [[nodiscard]] Child child(std::size_t level) const;  // the one the path goes through
 
@@ -98,7 +102,10 @@ class Tree {
   [[nodiscard]] NodeKind kind_at(const Path& path, std::size_t level) const;
   [[nodiscard]] std::size_t bytes_max(NodeKind kind) const;
   [[nodiscard]] static std::uint64_t live_in(NodeKind kind, const Node& node, std::uint32_t end);
-  void add_live(const Path& path, std::int64_t change);
+  [[nodiscard]] static Child child_of(NodeKind kind, Node* node);
+  void add_live(const Path& path, std::uint64_t count);
+  // Call when the path's leaf gets keys that were deleted up to `at`. It loses `lost` live keys.
+  void add_dead(const Path& path, Revision at, std::uint64_t lost);
   // Puts `node` where the path's node of that level was.
   void replace(const Path& path, std::size_t level, Node* node);
   void insert_at(const Path& path, std::size_t level, std::uint32_t at, std::string_view key,
@@ -115,6 +122,7 @@ class Tree {
   Node* root_ = nullptr;
   std::size_t levels_ = 0;
   std::uint64_t live_ = 0;
+  Revision last_deletion_;
   std::uint64_t nodes_ = 0;
 };
 

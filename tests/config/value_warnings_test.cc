@@ -200,6 +200,20 @@ TEST_CASE("the defaults of an image give way to flags and to variables") {
   CHECK(loaded({}, both).member.data_dir == "/variable");
 }
 
+TEST_CASE("a flag or a variable overrides the settings of the package") {
+  std::ifstream in{PROJECT_ROOT "/scripts/packaging/quorate.default"};
+  Words settings;
+  for (std::string line; std::getline(in, line);) {
+    if (line.empty() || line.starts_with('#')) continue;
+    CHECK(line.starts_with("QUORATE_DEFAULT_"));
+    settings.push_back(line);
+  }
+  CHECK(loaded({}, settings).compaction.mode_name == "size");
+  CHECK(loaded({"--auto-compaction-mode=revision"}, settings).compaction.mode_name == "revision");
+  settings.emplace_back("ETCD_AUTO_COMPACTION_MODE=periodic");
+  CHECK(loaded({}, settings).compaction.mode_name == "periodic");
+}
+
 TEST_CASE("the image and the service set no variable that a flag would conflict with") {
   for (const std::string file : {"Containerfile", "quorate.service.in"}) {
     std::ifstream in{PROJECT_ROOT "/scripts/packaging/" + file};

@@ -7,6 +7,7 @@ test(
     'members_test.cc',
     'reconfiguration_test.cc',
     'rollout_test.cc',
+    'undialable_leader_test.cc',
     dependencies : [test_dep, membership_dep],
   ),
 )

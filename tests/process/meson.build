@@ -108,6 +108,7 @@ process_tests = {
   'cluster/recovery' : {'args' : with_ctl, 'timeout' : 180},
   'cluster/rolling_restart' : {},
   'cluster/rollout' : {},
+  'cluster/undialable_leader' : {'timeout' : 180},
   'cluster/upgrade' : {'timeout' : 1200, 'suite' : 'on-demand'},  # builds an earlier release
   'cluster/versions' : {'args' : with_ctl, 'timeout' : 300},
   'cluster/without_quorum' : {'args' : with_ctl, 'timeout' : 180},

@@ -149,6 +149,10 @@ TEST_CASE("the log keeps the entries behind a snapshot while its receiver is bri
   REQUIRE(node.progress().back().state == raft::ProgressState::snapshot);
   const Index snapshot = node.applied_index();
   pass(25, 100);
+  SUBCASE("writes go on") {}
+  SUBCASE("writes pause") {
+    pass(25, 0);
+  }
   member.replica->snapshot_reported(third, true);
   pass(1, 1);
   REQUIRE(!node.progress().back().recently_active);

@@ -19,7 +19,6 @@
 namespace quorate::ctl::overview {
 namespace {
 
-constexpr double kQuotaShareMax = 0.8;
 constexpr std::int64_t kDaySeconds = 24 * 60 * 60;
 
 // "a", "a and b", "a, b and c"
@@ -96,6 +95,7 @@ class Judge {
       check_view();
       check_disks();
       check_space();
+      add_space_findings(state_, diagnosis_.findings);
       for (const MemberState& member : state_.members) check_setup(member);
       add_backup_findings(state_, diagnosis_.findings);
       for (const MemberState& member : state_.members) check_audit(member);

@@ -63,7 +63,8 @@ json::Object member_json(const MemberState& member) {
       .add("last_index", null_unless(member.position.has_value(), last.index))
       .add("size_bytes", member.size)
       .add("size_in_use_bytes", member.size_in_use)
-      .add("quota_bytes", null_unless(member.quota > 0, member.quota));
+      .add("quota_bytes", null_unless(member.quota > 0, member.quota))
+      .add("history_limit", null_unless(!member.history_limit.empty(), member.history_limit));
   return member.backup ? out.add("backup", backup_json(*member.backup))
                        : out.add("backup", nullptr);
 }

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "ctl/overview/screen.h"
+
 namespace quorate::ctl::overview {
 namespace {
 
@@ -46,6 +48,24 @@ constexpr const char* kLiveDataAdvice =
     "Live data takes the space, not history. Find it with `quoratectl du` and delete it, or raise "
     "--quota-backend-bytes.";
 
+// Gaps do no harm while there is space.
+Finding repack_finding(const MemberState& member) {
+  const bool needs_space = member.is_disk_full || quota_share(member) >= kQuotaShareMax;
+  return {needs_space ? Health::warning : Health::healthy, "repack",
+          fmt::format("{} cannot repack its backend: {}.", shown(member.name),
+                      shown(member.repack_obstacle)),
+          fmt::format("A repack would free {}. The member keeps trying; `quoratectl defrag` tries "
+                      "at once.",
+                      bytes_text(member.gap_bytes))};
+}
+
+Finding history_finding(const MemberState& member) {
+  return {Health::healthy, "history",
+          fmt::format("The {} of {} limits the history, not the quota.",
+                      shown(member.history_limit), shown(member.name)),
+          "Compaction by size keeps as much history as fits."};
+}
+
 }  // namespace
 
 std::string full_store_advice(const ClusterState& state) {
@@ -74,6 +94,15 @@ std::optional<std::string> nearly_full_advice(const ClusterState& state,
       "See what takes the space with `quoratectl du`. Delete keys and compact the history, or "
       "raise --quota-backend-bytes.{}{}",
       defrag_advice(state), size_mode_advice(state));
+}
+
+void add_space_findings(const ClusterState& state, std::vector<Finding>& findings) {
+  for (const MemberState& member : state.members) {
+    if (!member.repack_obstacle.empty()) findings.push_back(repack_finding(member));
+    if (!member.history_limit.empty() && member.history_limit != "quota") {
+      findings.push_back(history_finding(member));
+    }
+  }
 }
 
 }  // namespace quorate::ctl::overview

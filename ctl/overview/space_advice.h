@@ -3,10 +3,15 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "ctl/overview/cluster_state.h"
+#include "ctl/overview/diagnosis.h"
 
 namespace quorate::ctl::overview {
+
+// From this share of its quota on, a member is nearly full.
+inline constexpr double kQuotaShareMax = 0.8;
 
 // For the alarm NOSPACE, while the store is still full.
 [[nodiscard]] std::string full_store_advice(const ClusterState& state);
@@ -14,5 +19,8 @@ namespace quorate::ctl::overview {
 // For a member that is close to its quota. Nothing if the cluster frees space by itself.
 [[nodiscard]] std::optional<std::string> nearly_full_advice(const ClusterState& state,
                                                             const MemberState& fullest);
+
+// Names what prevents a member's repack, and what bounds its history if that is not the quota.
+void add_space_findings(const ClusterState& state, std::vector<Finding>& findings);
 
 }  // namespace quorate::ctl::overview

@@ -83,6 +83,13 @@ std::string history_fact(const ClusterState& state) {
   return fmt::format("{}, compacted at {}", text, *state.compact_revision);
 }
 
+// The leader compacts, so its limit applies.
+std::string history_limit_fact(const ClusterState& state) {
+  const auto leader = std::ranges::find_if(state.members, &MemberState::is_leader);
+  if (leader == state.members.end() || leader->history_limit.empty()) return {};
+  return fmt::format("by size; the {} limits the history", shown(leader->history_limit));
+}
+
 // One member may know of a loss before the others, so the worst view counts. A member that has
 // just started, or has no leader, knows little.
 std::string bucket_fact(const ClusterState& state) {
@@ -180,6 +187,7 @@ std::string facts_block(const ClusterState& state, const Diagnosis& diagnosis,
   add("Space", space_fact(fullest, style));
   add("Contents", fitted(contents_fact(state)));
   add("History", history_fact(state));
+  if (style.is_terminal) add("Compaction", history_limit_fact(state));
   if (state.revision) add("Alarms", alarms.empty() ? "none" : style.paint(Ink::red, alarms));
   add("Backup", fitted(backup_fact(state)));
   add("Archive", archive_fact(state));

@@ -161,6 +161,7 @@ process_tests = {
   'limits/long_responses' : {'name' : 'long_answers', 'timeout' : 180, 'suite' : 'release'},
   'limits/many_keep_alives' : {'timeout' : 180},
   'limits/members_first' : {},
+  'limits/repack' : {'args' : with_ctl, 'timeout' : 180},
   'limits/size_compaction' : {'args' : with_ctl, 'timeout' : 180},
   'limits/slow_clients' : {'args' : with_ctl, 'timeout' : 300},
   'limits/timers' : {'timeout' : 180},

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/ensure.h"
+#include "common/fs/held_directory.h"
 #include "server/runtime/part_settings.h"
 
 namespace quorate {
@@ -17,26 +18,38 @@ constexpr std::chrono::minutes kSaveRetryAfter{1};
 }  // namespace
 
 IndexSaver::IndexSaver(Runtime& runtime, replica::Replica& replica)
-    : runtime_{runtime}, replica_{replica}, layout_{data_layout(runtime.config.member)} {}
+    : runtime_{runtime},
+      replica_{replica},
+      layout_{data_layout(runtime.config.member)},
+      may_have_file_{held::exists(layout_.index)} {}
 
 IndexSaver::Point IndexSaver::now() const {
-  return {replica_.store().last_row(), replica_.store().revision(), replica_.counters().put_bytes};
+  return {replica_.store().last_row(), replica_.store().revision(), replica_.counters().put_bytes,
+          replica_.store().index().memory_bytes()};
 }
 
 // ---- When
 
 void IndexSaver::tick() {
-  if (!save_ && !replica_.is_compacting() && is_due()) begin();
+  if (save_ || replica_.is_compacting()) return;
+  if (is_due()) return begin();
+  if (may_have_file_ && !replica_.is_backend_large()) discard();
 }
 
 bool IndexSaver::is_due() const {
   if (!replica_.is_backend_large() || replica_.is_installing_snapshot()) return false;
   if (runtime_.clock.now() < retry_at_) return false;
-  if (!saved_) return true;
+  if (!saved_ || has_shrunk_since(*saved_)) return true;
   const mvcc::KeyIndex& index = replica_.store().index();
   const Point point = now();
   return point.row.value() - saved_->row.value() > kLaterRowsMax + index.live_keys() / 8 ||
          point.put_bytes - saved_->put_bytes > kLaterBytesMax + 2 * index.memory_bytes();
+}
+
+// A start loads the whole file into memory, and only then repeats the compactions since the save.
+// A steady load halves the index with each compaction, which is not worth another save.
+bool IndexSaver::has_shrunk_since(const Point& saved) const {
+  return now().index_bytes < saved.index_bytes / 4;
 }
 
 void IndexSaver::before_compaction(Revision at, Callback<void()> go_on) {
@@ -56,15 +69,21 @@ void IndexSaver::continue_compaction() {
 
 void IndexSaver::replaced() {
   ENSURE(!waiting_);
-  saved_.reset();
   compacted_ = {};
   end();
+  discard();
+}
+
+void IndexSaver::discard() {
+  saved_.reset();
+  may_have_file_ = false;
   worker().post([this] { remove(); });
 }
 
 // ---- How
 
 void IndexSaver::begin() {
+  may_have_file_ = true;
   save_.emplace(Save{now(), {replica_.state(), compacted_}});
   // The head has the same row as the point only in this turn.
   work(
@@ -135,7 +154,7 @@ void IndexSaver::close() {
 void IndexSaver::save_at_stop() {
   if (!replica_.is_backend_large()) return remove();
   if (replica_.is_compacting() || replica_.store().is_writing()) return;
-  if (saved_ && saved_->row == now().row) return;
+  if (saved_ && saved_->row == now().row && !has_shrunk_since(*saved_)) return;
   const Clock::Steady begun = runtime_.clock.now();
   datadir::IndexEncoder encoder{replica_.state(), compacted_};
   datadir::IndexWriter writer{disk_, layout_, replica_.store().index().memory_bytes()};

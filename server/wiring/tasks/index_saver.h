@@ -1,5 +1,6 @@
 // Saves the key index of a large backend (datadir/open/saved_index.h): when many rows have come
-// since the last time, before a compaction would drop one of those rows, and at a clean stop.
+// since the last time, before a compaction would drop one of those rows, after one has dropped most
+// of the index, and at a clean stop. Deletes the file when the backend is no longer large.
 #pragma once
 
 #include <cstdint>
@@ -36,6 +37,7 @@ class IndexSaver final : public replica::IndexPort {
     RowNumber row;
     Revision revision;
     std::uint64_t put_bytes = 0;
+    std::size_t index_bytes = 0;
   };
   struct Save {
     Point point;
@@ -44,6 +46,8 @@ class IndexSaver final : public replica::IndexPort {
 
   [[nodiscard]] Point now() const;
   [[nodiscard]] bool is_due() const;
+  [[nodiscard]] bool has_shrunk_since(const Point& saved) const;
+  void discard();
   void begin();
   void write_slice();
   template <class Work>
@@ -58,6 +62,7 @@ class IndexSaver final : public replica::IndexPort {
   replica::Replica& replica_;
   const datadir::Layout layout_;
   mutable PosixDisk disk_;  // has no state
+  bool may_have_file_;
   std::optional<Point> saved_;
   std::optional<Save> save_;
   std::uint64_t saves_ = 0;  // begun or given up; responses to earlier ones are ignored

@@ -91,6 +91,26 @@ class SavedIndex(MemberCase):
         stop(member)
         self.assertFalse(os.path.exists(member.backend + "-index"))
 
+    def test_the_saved_index_shrinks_with_the_store(self):
+        member = self.large()
+        index = member.backend + "-index"
+
+        def drop(folder):
+            member.ask("kv/deleterange", {"key": b64(folder), "range_end": b64(folder + "0")})
+            member.ask("kv/compaction", {"revision": member.put("other", "1"), "physical": True})
+
+        member.ask("kv/txn", {"success": [{"request_put": {"key": b64(f"k/{number:<5000}")}}
+                                          for number in range(100)]})
+        stop(member)
+        self.assertGreater(os.path.getsize(index), 400_000)
+        member.start()
+        drop("k")
+        wait_for("the saved index is small", lambda: os.path.getsize(index) < 1000)
+        member.kill()
+        self.assertIsNone(self.restart(member))
+        drop("filler")
+        wait_for("the saved index is deleted", lambda: not os.path.exists(index))
+
     def test_the_saved_index_is_used_only_with_the_table_that_it_describes(self):
         member = self.large()
         index = member.backend + "-index"

@@ -73,13 +73,13 @@ void AttachedKeys::detach(std::string_view key) {
   table_.erase(found);
   unlink(at);
   free_entry(at);
-  free_blocks_if_empty();
+  shrink_table();
 }
 
 void AttachedKeys::detach_all(Lease lease) {
   if (lease >= roots_.size()) return;
   free_tree(std::exchange(roots_[lease], 0));
-  free_blocks_if_empty();
+  shrink_table();
 }
 
 void AttachedKeys::free_tree(Address root) {
@@ -202,8 +202,11 @@ void AttachedKeys::unlink(Address at) {
   *place = less != 0 ? less : greater;
 }
 
-void AttachedKeys::free_blocks_if_empty() {
-  if (table_.empty()) blocks_.give_all();
+// A rehash blocks the event loop, so it waits until few keys are left.
+void AttachedKeys::shrink_table() {
+  constexpr std::size_t kKeptBuckets = 1 << 16;
+  constexpr std::size_t kBucketsPerKeyMax = 64;
+  if (table_.bucket_count() > kKeptBuckets + kBucketsPerKeyMax * table_.size()) table_.rehash(0);
 }
 
 }  // namespace quorate::lease

@@ -66,7 +66,7 @@ class AttachedKeys {
   void unlink(Address at);
   void visit_tree(Address root, Visitor visitor) const;
   void free_tree(Address root);
-  void free_blocks_if_empty();
+  void shrink_table();
 
   KeyBlocks blocks_;
   boost::unordered_flat_set<Address, Hash, Equal> table_;

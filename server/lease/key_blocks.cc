@@ -11,33 +11,47 @@ KeyBlocks::Address KeyBlocks::take(std::size_t bytes) {
   ENSURE(bytes > 0);
   ENSURE(bytes <= kBlockBytesMax);
   const std::size_t units = units_for(bytes);
-  if (const Address block = free_[units]; block != 0) {
-    std::memcpy(&free_[units], at(block), sizeof(Address));
-    return block;
+  std::set<std::size_t>& with_space = with_space_[units];
+  if (with_space.empty()) with_space.insert(add_chunk());
+  const std::size_t number = *with_space.begin();
+  Chunk& chunk = chunks_[number];
+  Address block = chunk.free;
+  if (block != 0) {
+    std::memcpy(&chunk.free, at(block), sizeof(Address));
+  } else {  // the taken blocks have no gaps
+    block = static_cast<Address>(number * kChunkUnits + chunk.taken_count * units);
   }
-  if (next_ + units > kChunkUnits) {
-    ENSURE(chunks_.size() < std::numeric_limits<Address>::max() / kChunkUnits);
-    chunks_.push_back(std::make_unique_for_overwrite<std::byte[]>(kChunkUnits * kUnit));
-    next_ = chunks_.size() == 1 ? 1 : 0;  // address 0 means none
-  }
-  const std::size_t block = (chunks_.size() - 1) * kChunkUnits + next_;
-  next_ += units;
-  return static_cast<Address>(block);
+  if (++chunk.taken_count == kChunkUnits / units) with_space.erase(with_space.begin());
+  return block;
 }
 
 void KeyBlocks::give(Address block, std::size_t bytes) {
   ENSURE(block != 0);
-  Address& free = free_[units_for(bytes)];
-  std::memcpy(at(block), &free, sizeof free);
-  free = block;
+  const std::size_t units = units_for(bytes);
+  std::set<std::size_t>& with_space = with_space_[units];
+  const std::size_t number = block / kChunkUnits;
+  Chunk& chunk = chunks_[number];
+  if (chunk.taken_count == kChunkUnits / units) with_space.insert(number);
+  std::memcpy(at(block), &chunk.free, sizeof(Address));
+  chunk.free = block;
+  --chunk.taken_count;
+  // The last chunk with space stays, or a single lock would allocate a chunk each time.
+  if (chunk.taken_count > 0 || with_space.size() == 1) return;
+  chunk = {};
+  with_space.erase(number);
+  vacant_.push_back(number);
 }
 
-void KeyBlocks::give_all() {
-  if (chunks_.empty()) return;
-  chunks_.resize(1);
-  chunks_.shrink_to_fit();
-  next_ = 1;
-  free_ = {};
+std::size_t KeyBlocks::add_chunk() {
+  if (vacant_.empty()) {
+    ENSURE(chunks_.size() < std::numeric_limits<Address>::max() / kChunkUnits);
+    vacant_.push_back(chunks_.size());
+    chunks_.emplace_back();
+  }
+  const std::size_t number = vacant_.back();
+  vacant_.pop_back();
+  chunks_[number].bytes = std::make_unique_for_overwrite<std::byte[]>(kChunkUnits * kUnit);
+  return number;
 }
 
 }  // namespace quorate::lease

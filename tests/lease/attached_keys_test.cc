@@ -117,3 +117,11 @@ TEST_CASE("a lease takes half a million keys in descending order") {
   CHECK(in_order == kCount);
   CHECK(keys.first_key(0, "1234567x") == "1234568");
 }
+
+TEST_CASE("the keys that outlast a peak keep their lease") {
+  AttachedKeys keys;
+  for (int i = 0; i < 100'000; ++i) keys.attach(i % 1000 == 0 ? 1 : 0, std::to_string(i));
+  keys.detach_all(0);
+  CHECK(keys_of(keys, 1).size() == 100);
+  for (int i = 0; i < 100'000; i += 1000) CHECK(keys.lease_of(std::to_string(i)) == 1);
+}

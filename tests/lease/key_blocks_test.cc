@@ -3,6 +3,7 @@
 #include <cstring>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <doctest/doctest.h>
@@ -22,6 +23,23 @@ TEST_CASE("a freed block is reused for the next block of its size") {
   blocks.give(first, 24);
   CHECK(blocks.take(32) != first);
   CHECK(blocks.take(17) == first);  // 17 bytes need three units, as 24 do
+}
+
+TEST_CASE("the chunks of a peak are freed, although some blocks are always in use") {
+  KeyBlocks blocks;
+  std::vector<KeyBlocks::Address> taken(100'000);
+  for (int peak = 0; peak < 2; ++peak) {
+    for (auto& block : taken) block = blocks.take(64);
+    CHECK(blocks.chunk_count() == 98);
+    for (std::size_t i = 0; i < taken.size(); ++i) {
+      if (i % 1000 != 0) blocks.give(taken[i], 64);
+    }
+    // Each chunk still has a block. New blocks replace those, one at a time.
+    for (std::size_t i = 0; i < taken.size(); i += 1000) {
+      blocks.give(std::exchange(taken[i], blocks.take(64)), 64);
+    }
+    CHECK(blocks.chunk_count() == 1);
+  }
 }
 
 TEST_CASE("blocks in use never overlap, over many chunks") {
@@ -50,7 +68,5 @@ TEST_CASE("blocks in use never overlap, over many chunks") {
     for (const auto& [at, bytes] : in_use) {
       REQUIRE(std::memcmp(blocks.at(at), bytes.data(), bytes.size()) == 0);
     }
-    blocks.give_all();
-    CHECK(blocks.take(8) == 1);
   }
 }

@@ -139,7 +139,7 @@ Result<BucketBackups::Checked> check_bucket(BucketBackups& bucket,
     const auto scratch = ScratchDirectory::create_in(options.scratch_directory());
     if (!scratch) return scratch.error();
     return bucket.check(
-        identities, scratch->path(), [&] { return interruption.signal() != 0; }, err);
+        {identities, scratch->path(), [&] { return interruption.signal() != 0; }, err});
   }();
   if (interruption.signal() != 0) end_by(interruption.signal());
   return checked;

@@ -14,13 +14,12 @@
 namespace quorate::ctl::offline {
 
 Result<backup::Point> end_of_copy(const std::filesystem::path& folder) {
-  const auto files = backup::files_below(folder, SIZE_MAX);
-  if (!files) return files.error();
   backup::Point end{};
-  for (const backup::ForeignFile& file : *files) {
+  const Status listed = backup::visit_files(folder, SIZE_MAX, [&](const backup::ForeignFile& file) {
     const auto object = backup::parse_stored(file.path.lexically_relative(folder).string());
     if (object && object->end.index > end.index) end = object->end;
-  }
+  });
+  if (!listed) return listed.error();
   return end;
 }
 
@@ -72,31 +71,39 @@ std::string BackupPrefix::place_of(const std::string& name) const {
   return location_ ? location_->below(name).url() : (directory_ / name).string();
 }
 
-Result<BackupPrefix::Content> BackupPrefix::list_bucket(const std::string& folder, bool is_shallow,
-                                                        std::size_t count_max) {
+Status BackupPrefix::list_bucket(const std::string& folder, TakeFile take, std::size_t count_max,
+                                 std::vector<std::string>* folders) {
   const std::string prefix = location_->prefix();
-  Content content;
+  const bool is_shallow = folders != nullptr;
+  std::size_t count = 0;
   const Status listed =
       client_->list({.prefix = prefix + folder, .is_shallow = is_shallow}, [&](s3::Page page) {
         const Clock::Wall now = SystemClock{}.wall();
         for (const std::string& name : page.folders) {
-          if (name.starts_with(prefix)) content.folders.push_back(name.substr(prefix.size()));
+          if (is_shallow && name.starts_with(prefix))
+            folders->push_back(name.substr(prefix.size()));
         }
         for (const s3::Object& each : page.objects) {
           if (each.key.ends_with('/') || !each.key.starts_with(prefix + folder)) continue;
-          content.files.push_back({each.key.substr(prefix.size()), each.bytes, now - each.age});
+          ++count;
+          take({each.key.substr(prefix.size()), each.bytes, now - each.age});
         }
-        return content.files.size() < count_max;
+        return count < count_max;
       });
   if (!listed) return Error{listed.error().code, place_of() + ": " + listed.error().message};
-  return content;
+  return {};
 }
 
 Result<BackupPrefix::Content> BackupPrefix::top() {
-  if (location_) return list_bucket({}, true, SIZE_MAX);
+  Content content;
+  if (location_) {
+    const auto add = [&](backup::ForeignFile file) { content.files.push_back(std::move(file)); };
+    const Status listed = list_bucket({}, add, SIZE_MAX, &content.folders);
+    if (!listed) return listed.error();
+    return content;
+  }
   const auto items = PosixDisk{}.list(directory_);
   if (!items) return items.error();
-  Content content;
   for (const DirItem& item : *items) {
     if (std::error_code ignored; std::filesystem::is_directory(directory_ / item.name, ignored)) {
       content.folders.push_back(item.name + '/');
@@ -108,13 +115,12 @@ Result<BackupPrefix::Content> BackupPrefix::top() {
   return content;
 }
 
-Result<BackupPrefix::Content> BackupPrefix::below(const std::string& folder,
-                                                  std::size_t count_max) {
-  if (location_) return list_bucket(folder, false, count_max);
-  auto files = backup::files_below(directory_ / folder, count_max);
-  if (!files) return files.error();
-  for (backup::ForeignFile& each : *files) each.path = each.path.lexically_relative(directory_);
-  return Content{std::move(*files), {}};
+Status BackupPrefix::visit(const std::string& folder, TakeFile take, std::size_t count_max) {
+  if (location_) return list_bucket(folder, take, count_max, nullptr);
+  return backup::visit_files(directory_ / folder, count_max, [&](backup::ForeignFile file) {
+    file.path = file.path.lexically_relative(directory_);
+    take(std::move(file));
+  });
 }
 
 Status BackupPrefix::read(const std::string& name, const pack::Sink& sink) {

@@ -43,13 +43,17 @@ class BackupPrefix {
   };
   // The objects and folders directly below the prefix.
   [[nodiscard]] Result<Content> top();
-  // The objects at any depth below `folder`. Stops at about `count_max` of them.
-  [[nodiscard]] Result<Content> below(const std::string& folder, std::size_t count_max = SIZE_MAX);
+  using TakeFile = FunctionRef<void(backup::ForeignFile)>;
+  // Calls `take` with the objects at any depth below `folder`, in the order of their names. Stops
+  // at about `count_max` of them.
+  Status visit(const std::string& folder, TakeFile take, std::size_t count_max = SIZE_MAX);
   // Code::not_found: there is no such object.
   Status read(const std::string& name, const pack::Sink& sink);
 
  private:
-  Result<Content> list_bucket(const std::string& folder, bool is_shallow, std::size_t count_max);
+  // With `folders`, the listing is shallow.
+  Status list_bucket(const std::string& folder, TakeFile take, std::size_t count_max,
+                     std::vector<std::string>* folders);
 
   std::optional<s3::Location> location_;
   std::unique_ptr<s3::Client> client_;

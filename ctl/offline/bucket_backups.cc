@@ -2,17 +2,16 @@
 
 #include <algorithm>
 #include <charconv>
-#include <map>
 #include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "common/crc32c.h"
-#include "common/fs/posix_disk.h"
 #include "common/text/typed_time.h"
+#include "ctl/offline/bucket_segments.h"
 #include "server/backup/bucket/bucket_folder.h"
 #include "server/backup/restore/archived_changes.h"
+#include "server/backup/restore/rivals.h"
 #include "server/backup/restore/unfinished_copy.h"
 
 namespace quorate::ctl::offline {
@@ -32,89 +31,62 @@ constexpr int kRelistCountMax = 5;
 
 std::filesystem::path file_of(const std::filesystem::path& scratch, const Stored& object) {
   const std::filesystem::path name = std::filesystem::path{backup::name_of(object)}.filename();
-  return scratch / (name.string() + ".download");
+  return scratch / (name.string() + ".db");
 }
 
-std::vector<Stored> objects_of(const Selection& selection) {
-  std::vector<Stored> all{selection.snapshot};
-  all.insert(all.end(), selection.changes.begin(), selection.changes.end());
-  all.insert(all.end(), selection.rivals.begin(), selection.rivals.end());
-  return all;
-}
-
-using RowChecksums = std::map<mvcc::RevisionPair, std::uint32_t>;
-
-Status add_row_checksums(const std::filesystem::path& scratch, const Stored& object,
-                         RowChecksums& checksums) {
-  PosixDisk disk;
+// The scratch directory holds one snapshot at a time.
+void clear_scratch(const std::filesystem::path& scratch) {
   std::error_code ignored;
-  const std::filesystem::path file = file_of(scratch, object);
-  const backup::Segment segment{file, 1, std::filesystem::file_size(file, ignored), object.after};
-  const auto take_row = [&](const mvcc::StoredRow& row) {
-    checksums[row.fields.revision] = crc32c(crc32c(0, row.key), row.value);
-    return Status{};
-  };
-  const auto end = backup::walk_archive(
-      disk, {segment}, {object.after.value_or(Index{}), {}, {}},
-      [&](const backup::Point&, const backup::BlockHead&, std::string_view payload) {
-        return Result<bool>{backup::parse_rows(payload, take_row).has_value()};
-      });
-  return end ? Status{} : end.error();
+  for (const auto& each : std::filesystem::directory_iterator{scratch, ignored}) {
+    std::filesystem::remove(each.path(), ignored);
+  }
 }
 
-// A copy of a cluster may write to the same history for a minute, until one of the two notices the
-// other. Their objects then overlap and differ, and must not be joined.
-Status check_rivals(const std::filesystem::path& scratch, const Selection& selection,
-                    const backup::Wanted& wanted, const std::string& advice) {
-  std::vector<const Stored*> rivals;
-  rivals.reserve(selection.rivals.size());
-  for (const Stored& each : selection.rivals) rivals.push_back(&each);
-  for (std::size_t at = 1; at < selection.changes.size(); ++at) {
-    const Stored& each = selection.changes[at];
-    if (each.after < selection.changes[at - 1].end.index) rivals.push_back(&each);
+bool has_fault(const ObjectDownload& download) {
+  return !download.fault.empty();
+}
+
+bool is_all_encrypted(const Selection& selection) {
+  return selection.snapshot.is_encrypted &&
+         std::ranges::all_of(selection.changes, &Stored::is_encrypted) &&
+         std::ranges::all_of(selection.rivals, &Stored::is_encrypted);
+}
+
+std::vector<backup::Segment> segments_of(const std::vector<Stored>& objects,
+                                         std::size_t first_number,
+                                         const std::shared_ptr<BucketSegments>& source) {
+  std::vector<backup::Segment> segments;
+  segments.reserve(objects.size());
+  for (const Stored& each : objects) {
+    segments.push_back({.path = {},
+                        .number = first_number + segments.size(),
+                        .bytes = each.bytes,
+                        .after = each.after,
+                        .source = source,
+                        .end = each.end});
   }
-  for (const Stored* rival : rivals) {
-    RowChecksums theirs;
-    RowChecksums ours;
-    Status read = add_row_checksums(scratch, *rival, theirs);
-    for (const Stored& each : selection.changes) {
-      const bool overlaps =
-          &each != rival && each.after < rival->end.index && rival->after < each.end.index;
-      if (read && overlaps) read = add_row_checksums(scratch, each, ours);
-    }
-    if (!read) return read;
-    for (const auto& [revision, checksum] : theirs) {
-      const auto same = ours.find(revision);
-      if (same == ours.end() || same->second == checksum) continue;
-      if (wanted.revision && *wanted.revision < revision.main) break;
-      return Error{
-          Code::failed_precondition,
-          fmt::format("split brain: two copies of a cluster have written to this history, and they "
-                      "differ from revision {} on. Restore an earlier --revision{}",
-                      revision.main.value(), advice)};
-    }
-  }
-  return {};
+  return segments;
+}
+
+Status check_rivals(const std::vector<backup::Segment>& chain,
+                    const std::vector<backup::Segment>& rivals, const backup::Wanted& wanted,
+                    const std::string& advice) {
+  const auto found = backup::first_difference(chain, rivals);
+  if (!found) return found.error();
+  const std::optional<Revision>& revision = *found;
+  if (!revision || (wanted.revision && *wanted.revision < *revision)) return {};
+  return Error{
+      Code::failed_precondition,
+      fmt::format("split brain: two copies of a cluster have written to this history, and they "
+                  "differ from revision {} on. Restore an earlier --revision{}",
+                  revision->value(), advice)};
 }
 
 // Reads the changes as a restore of the newest state does, and writes nothing.
 Status try_restore(const backup::Catalog& catalog) {
   const auto plan = backup::plan_restore(catalog, {});
   if (!plan) return plan.error();
-  return backup::ArchivedChanges{*plan}.rows([](const mvcc::StoredRow&) { return Status{}; });
-}
-
-Status arrange(const std::filesystem::path& scratch, const std::string& history,
-               const Selection& selection) {
-  PosixDisk disk;
-  const std::filesystem::path archive = backup::archive_path(scratch, history);
-  Status status = disk.make_dir(archive);
-  if (status) status = disk.rename(file_of(scratch, selection.snapshot), scratch / "snapshot.db");
-  for (std::size_t at = 0; status && at < selection.changes.size(); ++at) {
-    status =
-        disk.rename(file_of(scratch, selection.changes[at]), backup::segment_path(archive, at + 1));
-  }
-  return status;
+  return backup::ArchivedChanges{*plan}.check();
 }
 
 // A snapshot that was unpacked from the history has a label, which says more than the file's time.
@@ -193,9 +165,9 @@ Result<BucketBackups> BucketBackups::open(const std::string& argument) {
     return backups;
   }
   for (std::size_t at = 0; at < std::min(others.size(), kForeignFoldersMax); ++at) {
-    const auto content = backups.prefix_.below(others[at], backup::kForeignFilesMax);
-    if (!content) continue;  // the credentials may be good for the backups only
-    for (const backup::ForeignFile& file : content->files) backups.add_foreign(file);
+    const auto add = [&](backup::ForeignFile file) { backups.add_foreign(std::move(file)); };
+    // The credentials may be good for the backups only.
+    (void)backups.prefix_.visit(others[at], add, backup::kForeignFilesMax);
   }
   std::ranges::sort(backups.histories_, {},
                     [](const History& each) { return each.listing.snapshots.front().end.time; });
@@ -235,21 +207,15 @@ Status BucketBackups::add_history(const backup::HistoryFolder& folder) {
         fmt::format("{}: it has format {}, and this version reads format {}: use a newer release",
                     prefix_.place_of(), folder.version, backup::kBucketVersion)};
   }
-  const std::string name = backup::name_of(folder);
-  const auto content = prefix_.below(name);
-  if (!content) return content.error();
   History history{folder, {}};
-  backup::Point last{};
   std::vector<backup::ForeignFile> strays;
-  for (const backup::ForeignFile& file : content->files) {
-    auto object = backup::parse_stored(file.path.string().substr(name.size()));
-    if (!object) {
-      strays.push_back(file);
-      continue;
+  const auto add = [&](backup::ForeignFile file) { strays.push_back(std::move(file)); };
+  if (Status listed = list(history, add); !listed) return listed;
+  backup::Point last{};
+  for (const auto* objects : {&history.listing.changes, &history.listing.snapshots}) {
+    for (const Stored& each : *objects) {
+      if (each.end.index >= last.index) last = each.end;
     }
-    object->bytes = file.bytes;
-    if (object->end.index >= last.index) last = object->end;
-    (object->after ? history.listing.changes : history.listing.snapshots).push_back(*object);
   }
   for (const backup::ForeignFile& file : strays) add_stray(file, last.index, history);
   if (!history.listing.snapshots.empty()) {
@@ -301,53 +267,55 @@ bool BucketBackups::is_encrypted() const {
   });
 }
 
-void BucketBackups::set_aside(History& history, const Stored& object, const std::string& fault) {
+void BucketBackups::set_aside(const History& history, const Stored& object,
+                              const std::string& fault) {
   const std::string url = prefix_.place_of(name_of(history, object));
   other_.push_back({.path = url, .fault = fault});
   if (!corruption_ || corruption_->beyond < object.end.index) {
     corruption_ = backup::Gap{object.end.index, url + " cannot be read: " + fault};
   }
-  const std::string name = backup::name_of(object);
-  std::erase_if(object.after ? history.listing.changes : history.listing.snapshots,
-                [&](const Stored& each) {
-                  return each.end.index == object.end.index && backup::name_of(each) == name;
-                });
 }
 
-Status BucketBackups::list_again(History& history) {
+Status BucketBackups::list(History& history, BackupPrefix::TakeFile take_stray) {
   const std::string folder = backup::name_of(history.folder);
-  const auto content = prefix_.below(folder);
-  if (!content) return content.error();
   history.listing = {};
-  for (const backup::ForeignFile& file : content->files) {
+  return prefix_.visit(folder, [&](backup::ForeignFile file) {
     auto object = backup::parse_stored(file.path.string().substr(folder.size()));
-    const std::filesystem::path place = prefix_.place_of(file.path.string());
-    if (!object || std::ranges::count(other_, place, &backup::SnapshotInfo::path) > 0) continue;
+    if (!object) return take_stray(std::move(file));
     object->bytes = file.bytes;
     (object->after ? history.listing.changes : history.listing.snapshots).push_back(*object);
-  }
-  return {};
+  });
 }
 
 Result<bool> BucketBackups::take_faults(History& history,
                                         const std::vector<ObjectDownload>& downloads) {
-  const bool lists_again = std::ranges::any_of(downloads, &ObjectDownload::is_missing) &&
-                           history.relist_count++ < kRelistCountMax;
-  std::set<std::string> listed;
-  if (lists_again) {
-    if (const Status again = list_again(history); !again) return again.error();
-    for (const auto* objects : {&history.listing.snapshots, &history.listing.changes}) {
-      for (const Stored& each : *objects) listed.insert(name_of(history, each));
+  if (std::ranges::none_of(downloads, has_fault)) return false;
+  const auto kinds = {&history.listing.snapshots, &history.listing.changes};
+  std::set<std::string> deleted;
+  for (const ObjectDownload& each : downloads) {
+    if (each.is_missing && history.relist_count < kRelistCountMax) {
+      deleted.insert(backup::name_of(each.object));
     }
   }
-  bool has_faults = false;
-  for (const ObjectDownload& each : downloads) {
-    if (each.fault.empty()) continue;
-    has_faults = true;
-    const bool is_deleted = lists_again && each.is_missing && !listed.contains(each.name);
-    if (!is_deleted) set_aside(history, each.object, each.fault);
+  if (!deleted.empty()) {
+    ++history.relist_count;
+    if (const Status again = list(history, [](const auto&) {}); !again) return again.error();
+    for (const auto* objects : kinds) {
+      for (const Stored& each : *objects) deleted.erase(backup::name_of(each));
+    }
   }
-  return has_faults;
+  for (const ObjectDownload& each : downloads) {
+    if (!has_fault(each) || deleted.contains(backup::name_of(each.object))) continue;
+    set_aside(history, each.object, each.fault);
+  }
+  std::set<std::string_view> faulty;
+  for (const backup::SnapshotInfo& each : other_) faulty.insert(each.path.native());
+  for (auto* objects : kinds) {
+    std::erase_if(*objects, [&](const Stored& each) {
+      return faulty.contains(prefix_.place_of(name_of(history, each)));
+    });
+  }
+  return true;
 }
 
 Error BucketBackups::no_backups() const {
@@ -359,48 +327,38 @@ Error BucketBackups::no_backups() const {
   return {Code::not_found, text};
 }
 
-Status BucketBackups::read_all(History& history, const std::vector<pack::Identity>& identities,
-                               const std::filesystem::path& scratch,
-                               const std::function<bool()>& is_cancelled, std::ostream& err) {
+Status BucketBackups::read_all(History& history, const DownloadOptions& options) {
+  const backup::Listing& listing = history.listing;
   for (std::set<std::string> read;;) {
-    std::set<std::string> kept;
-    if (const auto newest = backup::select_objects(history.listing, {})) {
-      for (const Stored& each : objects_of(*newest)) kept.insert(backup::name_of(each));
-    }
+    clear_scratch(options.scratch);
     std::vector<ObjectDownload> downloads;
-    for (const auto* objects : {&history.listing.snapshots, &history.listing.changes}) {
+    downloads.reserve(listing.snapshots.size() + listing.changes.size());
+    for (const auto* objects : {&listing.snapshots, &listing.changes}) {
       for (const Stored& each : *objects) {
-        if (!read.insert(backup::name_of(each)).second) continue;
-        downloads.push_back({name_of(history, each), each});
-        if (kept.contains(backup::name_of(each))) downloads.back().file = file_of(scratch, each);
+        if (read.contains(backup::name_of(each))) continue;
+        const bool is_kept = !each.after && &each == &objects->back();
+        downloads.push_back({each});
+        if (is_kept) downloads.back().file = file_of(options.scratch, each);
       }
     }
-    const Status got = download_objects(prefix_, downloads, identities, is_cancelled, err);
+    const Status got =
+        download_objects(prefix_, backup::name_of(history.folder), downloads, options);
     const auto has_changed = got ? take_faults(history, downloads) : got.error();
     if (!has_changed) return has_changed.error();
     if (!*has_changed) return {};
+    for (const ObjectDownload& each : downloads) read.insert(backup::name_of(each.object));
   }
 }
 
-Result<BucketBackups::Checked> BucketBackups::check(const std::vector<pack::Identity>& identities,
-                                                    const std::filesystem::path& scratch,
-                                                    const std::function<bool()>& is_cancelled,
-                                                    std::ostream& err) {
+Result<BucketBackups::Checked> BucketBackups::check(const DownloadOptions& options) {
   if (histories_.empty()) return no_backups();
   std::string refusal;
   for (History& history : histories_) {
-    const std::filesystem::path folder = scratch / history.folder.history;
-    Status read = PosixDisk{}.make_dir(folder);
-    if (read) read = read_all(history, identities, folder, is_cancelled, err);
-    if (!read) return read.error();
-    if (refusal.empty() && !corruption_ && !history.listing.snapshots.empty()) {
-      const auto found = download_history(history, {}, identities, folder, is_cancelled, err);
-      if (const Status tried = found ? try_restore(*found) : found.error(); !tried) {
-        refusal = "history " + history.folder.history + ": " + tried.error().message;
-      }
-    }
-    std::error_code ignored;
-    std::filesystem::remove_all(folder, ignored);
+    if (const Status read = read_all(history, options); !read) return read.error();
+    if (!refusal.empty() || corruption_ || history.listing.snapshots.empty()) continue;
+    const Status tried = download_history(
+        history, {}, options, [](const backup::Catalog& found) { return try_restore(found); });
+    if (!tried) refusal = "history " + history.folder.history + ": " + tried.error().message;
   }
   std::erase_if(histories_, [](const History& each) { return each.listing.snapshots.empty(); });
   if (histories_.empty() && !corruption_) return no_backups();
@@ -428,41 +386,35 @@ Result<BucketBackups::History*> BucketBackups::choose(const std::string& id) {
   return Error{Code::failed_precondition, text};
 }
 
-Result<backup::Catalog> BucketBackups::download(const backup::Wanted& wanted,
-                                                const std::vector<pack::Identity>& identities,
-                                                const std::filesystem::path& scratch,
-                                                const std::function<bool()>& is_cancelled,
-                                                std::ostream& err) {
+Status BucketBackups::download(const backup::Wanted& wanted, const DownloadOptions& options,
+                               Read read) {
   const auto chosen = choose(wanted.history);
   if (!chosen) return chosen.error();
-  return download_history(**chosen, wanted, identities, scratch, is_cancelled, err);
+  return download_history(**chosen, wanted, options, read);
 }
 
 Result<std::vector<std::string>> BucketBackups::download_spans(
-    const std::string& id, const std::vector<pack::Identity>& identities,
-    const std::filesystem::path& scratch, const std::function<bool()>& is_cancelled,
-    std::ostream& err, FunctionRef<Result<Index>(const backup::Catalog&)> take) {
+    const std::string& id, const DownloadOptions& options,
+    FunctionRef<Result<Index>(const backup::Catalog&)> take) {
   const auto chosen = choose(id);
   if (!chosen) return chosen.error();
   const std::vector<Stored>& snapshots = (*chosen)->listing.snapshots;
-  const std::filesystem::path folder = scratch / "span";
   for (std::optional<Index> reached;;) {
     const auto next = std::ranges::find_if(
         snapshots, [&](const Stored& each) { return !reached || each.end.index > *reached; });
     if (next == snapshots.end()) break;
     const Index base = next->end.index;
-    std::error_code ignored;
-    std::filesystem::remove_all(folder, ignored);
-    if (const Status made = PosixDisk{}.make_dir(folder); !made) return made.error();
-    const auto span =
-        download_history(**chosen, {.base = base}, identities, folder, is_cancelled, err);
+    const auto read = [&](const backup::Catalog& found) -> Status {
+      const auto end = take(found);
+      if (!end) return end.error();
+      reached = std::max(base, *end);
+      return {};
+    };
+    const Status span = download_history(**chosen, {.base = base}, options, read);
     const bool is_base_gone =
         std::ranges::none_of(snapshots, [&](const Stored& each) { return each.end.index == base; });
     if (!span && is_base_gone && !snapshots.empty()) continue;
     if (!span) return span.error();
-    const auto end = take(*span);
-    if (!end) return end.error();
-    reached = std::max(base, *end);
   }
   std::vector<std::string> warnings = warnings_;
   for (const backup::SnapshotInfo& each : other_) {
@@ -479,46 +431,80 @@ std::string BucketBackups::advice_on_rivals(const History& history) const {
   return ". If the right cluster still runs, give it another prefix in --backup-url";
 }
 
-Result<backup::Catalog> BucketBackups::download_history(
-    History& history, const backup::Wanted& wanted, const std::vector<pack::Identity>& identities,
-    const std::filesystem::path& scratch, const std::function<bool()>& is_cancelled,
-    std::ostream& err) {
-  std::optional<Selection> selection;
-  for (;;) {
-    selection = backup::select_objects(history.listing, wanted);
-    if (!selection) break;
-    std::vector<ObjectDownload> downloads;
-    for (const Stored& each : objects_of(*selection)) {
-      const std::filesystem::path file = file_of(scratch, each);
-      std::error_code ignored;
-      if (std::filesystem::exists(file, ignored)) continue;
-      downloads.push_back({name_of(history, each), each, file});
+Status BucketBackups::download_history(History& history, const backup::Wanted& wanted,
+                                       const DownloadOptions& options, Read read) {
+  while (const auto selection = backup::select_objects(history.listing, wanted)) {
+    auto downloads = download_snapshot(history, selection->snapshot, options);
+    if (downloads && std::ranges::none_of(*downloads, has_fault)) {
+      downloads = read_selection(history, *selection, wanted, options, read);
     }
-    const Status got = download_objects(prefix_, downloads, identities, is_cancelled, err);
-    const auto has_changed = got ? take_faults(history, downloads) : got.error();
+    const auto has_changed = downloads ? take_faults(history, *downloads) : downloads.error();
     if (!has_changed) return has_changed.error();
-    if (!*has_changed) break;
+    if (!*has_changed) return {};
   }
-  if (!selection && corruption_) return Error{Code::data_loss, corruption_->why};
-  if (!selection && wanted.base) return backup::base_is_gone(prefix_.place_of());
+  if (corruption_) return Error{Code::data_loss, corruption_->why};
+  if (wanted.base) return backup::base_is_gone(prefix_.place_of());
   if (history.listing.snapshots.empty()) return no_backups();
-  if (!selection) {
-    return Error{Code::out_of_range, "that state cannot be restored: the backups in " +
-                                         prefix_.place_of() + " begin with " +
-                                         backup::describe(history.listing.snapshots.front().end)};
+  return Error{Code::out_of_range, "that state cannot be restored: the backups in " +
+                                       prefix_.place_of() + " begin with " +
+                                       backup::describe(history.listing.snapshots.front().end)};
+}
+
+Result<std::vector<ObjectDownload>> BucketBackups::download_snapshot(
+    const History& history, const Stored& snapshot, const DownloadOptions& options) {
+  std::vector<ObjectDownload> downloads{{snapshot, file_of(options.scratch, snapshot)}};
+  if (std::error_code ignored; std::filesystem::exists(downloads.front().file, ignored)) {
+    return downloads;
   }
-  Status ready = check_rivals(scratch, *selection, wanted, advice_on_rivals(history));
-  if (ready) ready = arrange(scratch, history.folder.history, *selection);
-  auto found = ready ? backup::read_catalog(scratch) : ready.error();
+  clear_scratch(options.scratch);
+  const Status got = download_objects(prefix_, backup::name_of(history.folder), downloads, options);
+  if (!got) return got.error();
+  return downloads;
+}
+
+Result<std::vector<ObjectDownload>> BucketBackups::read_selection(const History& history,
+                                                                  const Selection& selection,
+                                                                  const backup::Wanted& wanted,
+                                                                  const DownloadOptions& options,
+                                                                  Read read) {
+  std::vector<Stored> objects = selection.changes;
+  objects.insert(objects.end(), selection.rivals.begin(), selection.rivals.end());
+  const auto source = std::make_shared<BucketSegments>(prefix_, backup::name_of(history.folder),
+                                                       std::move(objects), options);
+  const std::vector<backup::Segment> rivals =
+      segments_of(selection.rivals, selection.changes.size(), source);
+  std::vector<backup::Segment> chain = segments_of(selection.changes, 0, source);
+  Status done = check_rivals(chain, rivals, wanted, advice_on_rivals(history));
+  if (done) {
+    const auto found = catalog_of(history, selection, std::move(chain), options);
+    done = found ? read(*found) : found.error();
+  }
+  // A faulty object may be the cause of a failure, so it comes first.
+  auto faulty = source->end_first_pass();
+  if (faulty && faulty->empty() && !done) return done.error();
+  return faulty;
+}
+
+Result<backup::Catalog> BucketBackups::catalog_of(const History& history,
+                                                  const Selection& selection,
+                                                  std::vector<backup::Segment> segments,
+                                                  const DownloadOptions& options) const {
+  auto found = backup::read_catalog(options.scratch);
   if (!found) return found;
+  if (!found->histories.empty() && found->histories[0].origin.history == history.folder.history) {
+    found->histories[0].segments = std::move(segments);
+  } else if (!segments.empty()) {
+    found->other.push_back({.path = prefix_.place_of(backup::name_of(history.folder)),
+                            .fault = "no snapshot belongs to this archive"});
+  }
   found->folder = prefix_.place_of();
   found->is_from_bucket = true;
   found->corruption = history.missing_end ? history.missing_end : corruption_;
   found->ends = ends_;
   found->foreign = foreign_;
-  if (!prefix_.location()) identify_unpacked(history.folder.history, *selection, *found);
+  if (!prefix_.location()) identify_unpacked(history.folder.history, selection, *found);
   found->leftovers = warnings_;
-  if (!identities.empty() && !std::ranges::all_of(objects_of(*selection), &Stored::is_encrypted)) {
+  if (!options.identities.empty() && !is_all_encrypted(selection)) {
     found->leftovers.push_back("--identity is given, but " + prefix_.place_of() +
                                " holds backups that are not encrypted: check the server's "
                                "--backup-recipients");

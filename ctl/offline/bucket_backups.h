@@ -1,5 +1,5 @@
-// A server's --backup-url, or a copy of it, as a source. A restore downloads the objects that it
-// needs into a temporary directory of backups, and is then the same as from a --backup-dir.
+// A server's --backup-url, or a copy of it, as a source. A restore downloads one snapshot into a
+// temporary directory, and streams the changes. It is otherwise the same as from a --backup-dir.
 #pragma once
 
 #include <filesystem>
@@ -44,23 +44,21 @@ class BucketBackups {
     std::string refusal;  // empty: each history can be restored
   };
   // Reads all objects. Afterwards the corrupt ones are among the catalog's other files. Also tries
-  // the restore of each history in the empty directory `scratch`, and returns the first refusal.
-  Result<Checked> check(const std::vector<pack::Identity>& identities,
-                        const std::filesystem::path& scratch,
-                        const std::function<bool()>& is_cancelled, std::ostream& err);
+  // the restore of each history, and returns the first refusal.
+  Result<Checked> check(const DownloadOptions& options);
 
-  // Fills the empty directory `scratch`, and returns its catalog. Passes over corrupt objects.
-  Result<backup::Catalog> download(const backup::Wanted& wanted,
-                                   const std::vector<pack::Identity>& identities,
-                                   const std::filesystem::path& scratch,
-                                   const std::function<bool()>& is_cancelled, std::ostream& err);
+  // Calls `read` with a catalog that leads to the wanted state. Only reading reveals a corrupt
+  // object, so `read` is then called again with a catalog that passes over the object. A copy of
+  // the last catalog stays valid as long as the scratch directory.
+  using Read = FunctionRef<Status(const backup::Catalog&)>;
+  Status download(const backup::Wanted& wanted, const DownloadOptions& options, Read read);
 
   // Downloads all that the history has, a span at a time and the oldest first. `take` gets the
-  // span's catalog, and returns how far it could read. Returns warnings on what was passed over.
+  // span's catalog like `read` above, and returns how far it could read. Returns warnings on what
+  // was passed over.
   Result<std::vector<std::string>> download_spans(
-      const std::string& id, const std::vector<pack::Identity>& identities,
-      const std::filesystem::path& scratch, const std::function<bool()>& is_cancelled,
-      std::ostream& err, FunctionRef<Result<Index>(const backup::Catalog&)> take);
+      const std::string& id, const DownloadOptions& options,
+      FunctionRef<Result<Index>(const backup::Catalog&)> take);
 
  private:
   struct History {
@@ -77,22 +75,30 @@ class BucketBackups {
   void add_foreign(backup::ForeignFile file);
   [[nodiscard]] Error no_backups() const;
   Result<History*> choose(const std::string& id);
-  // Keeps the objects of the newest state in `scratch`.
-  Status read_all(History& history, const std::vector<pack::Identity>& identities,
-                  const std::filesystem::path& scratch, const std::function<bool()>& is_cancelled,
-                  std::ostream& err);
-  Result<backup::Catalog> download_history(History& history, const backup::Wanted& wanted,
-                                           const std::vector<pack::Identity>& identities,
-                                           const std::filesystem::path& scratch,
-                                           const std::function<bool()>& is_cancelled,
-                                           std::ostream& err);
+  // Keeps the snapshot of the newest state in the scratch directory.
+  Status read_all(History& history, const DownloadOptions& options);
+  Status download_history(History& history, const backup::Wanted& wanted,
+                          const DownloadOptions& options, Read read);
+  // Both return their downloads, at least the faulty ones.
+  Result<std::vector<ObjectDownload>> download_snapshot(const History& history,
+                                                        const backup::Stored& snapshot,
+                                                        const DownloadOptions& options);
+  Result<std::vector<ObjectDownload>> read_selection(const History& history,
+                                                     const backup::Selection& selection,
+                                                     const backup::Wanted& wanted,
+                                                     const DownloadOptions& options, Read read);
+  [[nodiscard]] Result<backup::Catalog> catalog_of(const History& history,
+                                                   const backup::Selection& selection,
+                                                   std::vector<backup::Segment> segments,
+                                                   const DownloadOptions& options) const;
   [[nodiscard]] std::string advice_on_rivals(const History& history) const;
   [[nodiscard]] static std::string name_of(const History& history, const backup::Stored& object);
   // Sets the faulty objects aside. Retention may have deleted a missing one since it was listed, so
   // this first lists the history again. True if the listing or the set of faults has changed.
   Result<bool> take_faults(History& history, const std::vector<ObjectDownload>& downloads);
-  Status list_again(History& history);
-  void set_aside(History& history, const backup::Stored& object, const std::string& fault);
+  // Replaces the listing. Passes the files that are not objects to `take_stray`.
+  Status list(History& history, BackupPrefix::TakeFile take_stray);
+  void set_aside(const History& history, const backup::Stored& object, const std::string& fault);
 
   BackupPrefix prefix_;
   std::vector<History> histories_;           // those with a snapshot; the oldest first

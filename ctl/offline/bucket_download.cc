@@ -14,16 +14,13 @@
 namespace quorate::ctl::offline {
 namespace {
 
-// A day of changes is some twenty thousand small objects, so the time goes into round trips.
-constexpr std::size_t kDownloadsAtOnce = 16;
-
 Error cannot_store(const std::filesystem::path& file) {
   return {Code::unavailable, "cannot write " + file.string() + ": " + go_errno(errno) +
                                  ". Set TMPDIR to a directory with more space"};
 }
 
-// The name says how the object is packed, so other content cannot pass for plain data.
-Status download_object(BackupPrefix& prefix, const ObjectDownload& download,
+Status download_object(BackupPrefix& prefix, const std::string& folder,
+                       const ObjectDownload& download,
                        const std::vector<pack::Identity>& identities,
                        std::atomic<std::uint64_t>& done_bytes) {
   Descriptor file;
@@ -34,34 +31,47 @@ Status download_object(BackupPrefix& prefix, const ObjectDownload& download,
   pack::Decompressor decompressor{[&](std::string_view bytes) {
     return !file.is_open() || write_all(file.get(), bytes) ? Status{} : cannot_store(download.file);
   }};
-  pack::Decryptor decryptor{identities,
-                            [&](std::string_view bytes) { return decompressor.add(bytes); }};
-  const bool is_encrypted = download.object.is_encrypted;
-  Status status = prefix.read(download.name, [&](std::string_view bytes) {
-    done_bytes += bytes.size();
-    return is_encrypted ? decryptor.add(bytes) : decompressor.add(bytes);
-  });
-  if (status && is_encrypted) status = decryptor.finish();
+  const Status status =
+      read_decrypted(prefix, folder, download.object, identities, [&](std::string_view bytes) {
+        done_bytes += bytes.size();
+        return decompressor.add(bytes);
+      });
   return status ? decompressor.finish() : status;
 }
 
 }  // namespace
 
-Status download_objects(const BackupPrefix& prefix, std::vector<ObjectDownload>& downloads,
-                        const std::vector<pack::Identity>& identities,
-                        const std::function<bool()>& is_cancelled, std::ostream& err) {
+bool is_fault_of_object(const Error& error) {
+  return error.code == Code::data_loss || error.code == Code::not_found;
+}
+
+// The name says how the object is packed, so other content cannot pass for plain data.
+Status read_decrypted(BackupPrefix& prefix, const std::string& folder, const backup::Stored& object,
+                      const std::vector<pack::Identity>& identities, const pack::Sink& sink) {
+  const std::string name = folder + backup::name_of(object);
+  if (!object.is_encrypted) return prefix.read(name, sink);
+  pack::Decryptor decryptor{identities, sink};
+  const Status read =
+      prefix.read(name, [&](std::string_view bytes) { return decryptor.add(bytes); });
+  return read ? decryptor.finish() : read;
+}
+
+Status download_objects(const BackupPrefix& prefix, const std::string& folder,
+                        std::vector<ObjectDownload>& downloads, const DownloadOptions& options) {
   std::atomic<std::size_t> next{0};
   std::atomic<std::uint64_t> done_bytes{0};
   std::atomic<bool> is_over{false};
   const auto work = [&]() -> Status {
     BackupPrefix own = prefix.another({.is_cancelled = [&] { return is_over.load(); }});
     for (std::size_t at = next++; at < downloads.size() && !is_over; at = next++) {
-      const Status got = download_object(own, downloads[at], identities, done_bytes);
+      const Status got =
+          download_object(own, folder, downloads[at], options.identities, done_bytes);
       if (got) continue;
       const Error& error = got.error();
-      if (error.code != Code::data_loss && error.code != Code::not_found) {
+      if (!is_fault_of_object(error)) {
         if (is_over.exchange(true)) return {};  // only the first error is a cause
-        return Error{error.code, prefix.place_of(downloads[at].name) + ": " + error.message};
+        const std::string name = folder + backup::name_of(downloads[at].object);
+        return Error{error.code, prefix.place_of(name) + ": " + error.message};
       }
       if (std::error_code ignored; !downloads[at].file.empty()) {
         std::filesystem::remove(downloads[at].file, ignored);  // it must not pass for a whole one
@@ -76,12 +86,12 @@ Status download_objects(const BackupPrefix& prefix, std::vector<ObjectDownload>&
   std::vector<std::future<Status>> workers(std::min(kDownloadsAtOnce, downloads.size()));
   for (auto& worker : workers) worker = std::async(std::launch::async, work);
 
-  TransferProgress progress{"downloading", Unit::bytes, err};
+  TransferProgress progress{"downloading", Unit::bytes, options.err};
   Status status;
   for (auto& worker : workers) {
-    while (worker.wait_for(std::chrono::milliseconds{100}) != std::future_status::ready) {
+    while (worker.wait_for(kCancelCheckInterval) != std::future_status::ready) {
       progress.show(done_bytes, whole_bytes);
-      if (!is_cancelled || !is_cancelled()) continue;
+      if (!options.is_cancelled()) continue;
       is_over = true;
       status = Error{Code::cancelled, "stopped"};
     }

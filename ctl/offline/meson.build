@@ -5,6 +5,7 @@ ctl_offline_lib = static_library(
   'backup_prefix.cc',
   'bucket_backups.cc',
   'bucket_download.cc',
+  'bucket_segments.cc',
   'defrag_command.cc',
   'error_log.cc',
   'hash_command.cc',

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <ostream>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -15,8 +16,6 @@
 
 namespace quorate::ctl::offline {
 namespace {
-
-constexpr std::uint64_t kArchivedRowBytes = 40;  // about, besides its key and value
 
 // Picks the changes of some keys from snapshots and archives.
 class Scan {
@@ -32,7 +31,13 @@ class Scan {
   void expect(std::uint64_t bytes) { whole_bytes_ += bytes; }
   // The changes behind the revision `after`, up to `last`.
   Status read_snapshot(const boltfile::File& file, std::int64_t after, std::int64_t last);
-  Status read_row(const mvcc::StoredRow& row, std::int64_t time);
+  void read_row(const mvcc::StoredRow& row, std::int64_t time);
+  Status advance(std::uint64_t bytes) {
+    done_bytes_ += bytes;
+    if (shows_progress_) progress_.show(done_bytes_, std::max(done_bytes_, whole_bytes_));
+    return is_interrupted() ? Status{Error{Code::cancelled, "stopped"}} : Status{};
+  }
+  void hide_progress() { shows_progress_ = false; }
   void warn(const std::string& text) {
     progress_.clear();
     err_ << "Warning: " << text << '\n';
@@ -58,17 +63,13 @@ class Scan {
   [[nodiscard]] bool matches(std::string_view key) const {
     return match_ == Match::whole_key ? key == key_ : key.starts_with(key_);
   }
-  Status advance(std::uint64_t bytes) {
-    done_bytes_ += bytes;
-    progress_.show(done_bytes_, std::max(done_bytes_, whole_bytes_));
-    return is_interrupted() ? Status{Error{Code::cancelled, "stopped"}} : Status{};
-  }
 
   const std::string key_;
   const Match match_;
   const Take take_;
   std::ostream& err_;
   TransferProgress progress_;
+  bool shows_progress_ = true;
   std::uint64_t done_bytes_ = 0;
   std::uint64_t whole_bytes_ = 0;
   std::optional<Interruption> interruption_;
@@ -98,20 +99,18 @@ Status Scan::read_snapshot(const boltfile::File& file, std::int64_t after, std::
   return {};
 }
 
-Status Scan::read_row(const mvcc::StoredRow& row, std::int64_t time) {
-  if (matches(row.key)) {
-    mvccpb::Event event;
-    if (row.fields.kind == mvcc::RowKind::tombstone) event.set_type(mvccpb::Event::DELETE);
-    mvccpb::KeyValue& kv = *event.mutable_kv();
-    kv.set_key(std::string{row.key});
-    kv.set_value(std::string{row.value});
-    kv.set_create_revision(row.fields.create_revision.value());
-    kv.set_mod_revision(row.fields.revision.main.value());
-    kv.set_version(row.fields.version);
-    kv.set_lease(row.fields.lease.value());
-    take_(std::move(event), time);
-  }
-  return advance(row.key.size() + row.value.size() + kArchivedRowBytes);
+void Scan::read_row(const mvcc::StoredRow& row, std::int64_t time) {
+  if (!matches(row.key)) return;
+  mvccpb::Event event;
+  if (row.fields.kind == mvcc::RowKind::tombstone) event.set_type(mvccpb::Event::DELETE);
+  mvccpb::KeyValue& kv = *event.mutable_kv();
+  kv.set_key(std::string{row.key});
+  kv.set_value(std::string{row.value});
+  kv.set_create_revision(row.fields.create_revision.value());
+  kv.set_mod_revision(row.fields.revision.main.value());
+  kv.set_version(row.fields.version);
+  kv.set_lease(row.fields.lease.value());
+  take_(std::move(event), time);
 }
 
 Status scan_file(const PastSource& source, std::int64_t revision, Scan& scan) {
@@ -142,7 +141,10 @@ Status scan_state(const PastSource& source, const backup::Wanted& wanted, Scan& 
   const backup::ArchivedChanges changes{plan};
   scan.expect(changes.bytes());
   if (Status read = scan.read_snapshot(*file, 0, INT64_MAX); !read) return read;
-  return changes.rows([&](const mvcc::StoredRow& row) { return scan.read_row(row, 0); });
+  std::uint64_t done_bytes = 0;
+  return changes.replay(
+      [&](const mvcc::StoredRow& row) { scan.read_row(row, 0); }, nullptr,
+      [&](std::uint64_t bytes) { return scan.advance(bytes - std::exchange(done_bytes, bytes)); });
 }
 
 // Joins snapshots and archives into one sequence of revisions. The archive comes first, because it
@@ -198,10 +200,11 @@ Result<Index> HistoryJoiner::add_archive(const backup::History& history,
                               std::string_view payload) -> Result<bool> {
     const bool is_dated = backup::timing_of(payload) != backup::Timing::late;
     const std::int64_t time = is_dated ? std::chrono::system_clock::to_time_t(head.end.time) : 0;
-    const Status read = backup::parse_rows(payload, [&](const mvcc::StoredRow& row) {
-      const bool is_new = row.fields.revision.main.value() > found_.last_revision;
-      return is_new ? scan_.read_row(row, time) : Status{};
+    Status read = backup::parse_rows(payload, [&](const mvcc::StoredRow& row) {
+      if (row.fields.revision.main.value() > found_.last_revision) scan_.read_row(row, time);
+      return Status{};
     });
+    if (read) read = scan_.advance(backup::kBlockHeadBytes + payload.size());
     if (!read) return read.error();
     found_.last_revision = std::max(found_.last_revision, head.end.revision.value());
     return true;
@@ -252,12 +255,13 @@ Status join_bucket(const PastSource& source, const std::string& id, Scan& scan,
   (void)is_cancelled();
   const auto scratch = ScratchDirectory::create_in(source.options.scratch_directory());
   if (!scratch) return scratch.error();
+  scan.hide_progress();  // the download shows it
   const auto take = [&](const backup::Catalog& catalog) -> Result<Index> {
     if (const Status added = joiner.add_catalog(catalog, id); !added) return added.error();
     return joiner.reached();
   };
   const auto warnings =
-      bucket->download_spans(id, *identities, scratch->path(), is_cancelled, source.err, take);
+      bucket->download_spans(id, {*identities, scratch->path(), is_cancelled, source.err}, take);
   if (!warnings) return warnings.error();
   for (const std::string& warning : *warnings) scan.warn(warning);
   return {};

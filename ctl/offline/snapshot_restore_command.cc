@@ -271,7 +271,10 @@ Outcome<> SnapshotRestore::restore_backups(const std::string& folder, datadir::F
        {"revision", plan.end.revision.value()},
        {"as-of", local_time(plan.end.time)},
        {"point", backup::point_of(plan)}});
-  plan_ = plan;
+  plan_ = {.base = plan.base,
+           .segments = {},
+           .end = plan.end,
+           .stops_at_revision = plan.stops_at_revision};
   restored_ = plan.end.revision;
   warnings_ = plan.warnings;
   return {};

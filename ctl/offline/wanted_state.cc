@@ -13,10 +13,27 @@ bool was_given(const FlagSet& flags, const char* name) {
   return flag && flag->was_given;
 }
 
-Result<backup::Catalog> download_state(const std::string& url, const backup::Wanted& wanted,
-                                       const SourceOptions& options,
-                                       const std::function<bool()>& is_cancelled, std::ostream& err,
-                                       PlannedState& state) {
+Status plan_from(backup::Catalog catalog, const backup::Wanted& wanted, PlannedState& state) {
+  auto plan = backup::plan_restore(catalog, wanted);
+  if (!plan) return plan.error();
+  state.catalog = std::move(catalog);
+  state.plan = std::move(*plan);
+  return {};
+}
+
+Status plan_from_directory(const std::string& folder, const backup::Wanted& wanted,
+                           std::ostream& err, PlannedState& state) {
+  auto catalog = backup::read_catalog(folder);
+  if (!catalog) return catalog.error();
+  ProgressLine progress{err};
+  progress.show("checking the backups");
+  const Status planned = plan_from(std::move(*catalog), wanted, state);
+  return planned ? check_copies_within(state.catalog, wanted, state.plan) : planned;
+}
+
+Status plan_from_bucket(const std::string& url, const backup::Wanted& wanted,
+                        const SourceOptions& options, const std::function<bool()>& is_cancelled,
+                        std::ostream& err, PlannedState& state) {
   const auto identities = pack::read_identities(options.identity_files);
   if (!identities) return identities.error();
   auto bucket = BucketBackups::open(url);
@@ -26,7 +43,9 @@ Result<backup::Catalog> download_state(const std::string& url, const backup::Wan
   auto scratch = ScratchDirectory::create_in(options.scratch_directory());
   if (!scratch) return scratch.error();
   const ScratchDirectory& kept = state.scratch.emplace(std::move(*scratch));
-  return bucket->download(wanted, *identities, kept.path(), is_cancelled, err);
+  return bucket->download(
+      wanted, {*identities, kept.path(), is_cancelled, err},
+      [&](const backup::Catalog& catalog) { return plan_from(catalog, wanted, state); });
 }
 
 }  // namespace
@@ -79,19 +98,10 @@ Result<PlannedState> plan_state(const std::string& folder, const backup::Wanted&
                                 const SourceOptions& options,
                                 const std::function<bool()>& is_cancelled, std::ostream& err) {
   PlannedState state;
-  auto catalog = is_bucket(folder, wanted.history)
-                     ? download_state(folder, wanted, options, is_cancelled, err, state)
-                     : backup::read_catalog(folder);
-  if (!catalog) return catalog.error();
-  state.catalog = std::move(*catalog);
-  ProgressLine progress{err};
-  progress.show("checking the backups");
-  auto plan = backup::plan_restore(state.catalog, wanted);
-  if (!plan) return plan.error();
-  const Status is_newest =
-      state.catalog.is_from_bucket ? Status{} : check_copies_within(state.catalog, wanted, *plan);
-  if (!is_newest) return is_newest.error();
-  state.plan = std::move(*plan);
+  const Status planned = is_bucket(folder, wanted.history)
+                             ? plan_from_bucket(folder, wanted, options, is_cancelled, err, state)
+                             : plan_from_directory(folder, wanted, err, state);
+  if (!planned) return planned.error();
   return state;
 }
 

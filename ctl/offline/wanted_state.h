@@ -31,7 +31,7 @@ struct StateFlags {
 };
 
 struct PlannedState {
-  std::optional<ScratchDirectory> scratch;  // has the files that came from a bucket
+  std::optional<ScratchDirectory> scratch;  // has the snapshot that came from a bucket
   backup::Catalog catalog;
   backup::RestorePlan plan;
   bool is_encrypted = false;
@@ -40,7 +40,7 @@ struct PlannedState {
 // True if the folder must be read as a bucket, or as a copy of one.
 [[nodiscard]] bool is_bucket(const std::string& folder, const std::string& history);
 
-// Downloads what the plan needs. Calls `is_cancelled` before it creates any file.
+// Calls `is_cancelled` before it creates any file, and whenever the plan's segments are downloaded.
 Result<PlannedState> plan_state(const std::string& folder, const backup::Wanted& wanted,
                                 const SourceOptions& options,
                                 const std::function<bool()>& is_cancelled, std::ostream& err);

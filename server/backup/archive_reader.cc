@@ -14,7 +14,8 @@ constexpr std::size_t kDiskSectorBytes = 512;
 // Code::data_loss says that the file is corrupt.
 class SegmentReader {
  public:
-  SegmentReader(DiskFile& file, std::uint64_t bytes) : file_{file}, bytes_{bytes} {}
+  SegmentReader(DiskFile& file, std::uint64_t bytes) : file_{&file}, bytes_{bytes} {}
+  explicit SegmentReader(std::string_view content) : content_{content}, bytes_{content.size()} {}
 
   // Calls `take` with each whole block, until it returns false.
   Status blocks(FunctionRef<Result<bool>(const BlockHead&, std::string_view)> take) {
@@ -95,15 +96,20 @@ class SegmentReader {
 
   Result<std::optional<std::string_view>> read(std::uint64_t size) {
     if (size > bytes_ - offset_) return std::optional<std::string_view>{};
+    if (file_ == nullptr) {
+      offset_ += size;
+      return std::optional{content_.substr(offset_ - size, size)};
+    }
     buffer_.resize(size);
-    const auto got = file_.read(offset_, buffer_);
+    const auto got = file_->read(offset_, buffer_);
     if (!got) return got.error();
     if (*got < size) return std::optional<std::string_view>{};
     offset_ += size;
     return std::optional<std::string_view>{buffer_};
   }
 
-  DiskFile& file_;
+  DiskFile* file_ = nullptr;
+  std::string_view content_;  // without a file; it outlives this reader
   std::uint64_t bytes_;
   std::uint64_t offset_ = 0;
   std::string buffer_;
@@ -112,7 +118,9 @@ class SegmentReader {
 
 Error in_segment(const Segment& segment, const Error& error) {
   if (error.code != Code::data_loss && error.code != Code::unimplemented) return error;
-  return {error.code, segment.path.string() + " cannot be read: " + error.message};
+  const std::string name =
+      segment.source ? segment.source->name_of(segment) : segment.path.string();
+  return {error.code, name + " cannot be read: " + error.message};
 }
 
 Status read_beginning(Disk& disk, Segment& segment) {
@@ -135,12 +143,16 @@ class Walk {
       : disk_{disk}, take_{take}, end_{from, {}, {}} {}
 
   // Corruption does not count as a gap if a later segment has the same entries.
-  Status read(const Segment& segment) {
-    const Status status = read_blocks(segment);
-    if (status || status.error().code != Code::data_loss || is_over_) return status;
-    if (!end_.gap) {
-      end_.gap = Gap{end_.reached.index.next(), in_segment(segment, status.error()).message};
-    }
+  Status read(std::span<const Segment> upcoming) {
+    const Status status = read_blocks(
+        disk_, upcoming, [this](const BlockHead& head, std::string_view payload) -> Result<bool> {
+          if (const Status passed = pass(head, payload); !passed) return passed.error();
+          return !is_over_;
+        });
+    if (status || is_over_) return status;
+    const Error error = in_segment(upcoming.front(), status.error());
+    if (error.code != Code::data_loss) return error;
+    if (!end_.gap) end_.gap = Gap{end_.reached.index.next(), error.message};
     return {};
   }
 
@@ -148,16 +160,6 @@ class Walk {
   [[nodiscard]] const WalkEnd& end() const { return end_; }
 
  private:
-  Status read_blocks(const Segment& segment) {
-    const auto file = disk_.open(segment.path, Disk::Access::read);
-    if (!file) return file.error();
-    SegmentReader reader{**file, segment.bytes};
-    return reader.blocks([this](const BlockHead& head, std::string_view payload) -> Result<bool> {
-      if (const Status passed = pass(head, payload); !passed) return passed.error();
-      return !is_over_;
-    });
-  }
-
   Status pass(const BlockHead& head, std::string_view payload) {
     if (head.end.index < end_.reached.index) return {};
     if (head.after > end_.reached.index) {
@@ -252,6 +254,19 @@ Result<SegmentEnd> read_segment(Disk& disk, const Segment& segment) {
   return end;
 }
 
+Status read_blocks(Disk& disk, std::span<const Segment> upcoming,
+                   FunctionRef<Result<bool>(const BlockHead&, std::string_view)> take) {
+  const Segment& segment = upcoming.front();
+  if (segment.source) {
+    const auto content = segment.source->read(upcoming);
+    if (!content) return content.error();
+    return SegmentReader{*content}.blocks(take);
+  }
+  const auto file = disk.open(segment.path, Disk::Access::read);
+  if (!file) return file.error();
+  return SegmentReader{**file, segment.bytes}.blocks(take);
+}
+
 Result<WalkEnd> walk_archive(Disk& disk, const std::vector<Segment>& segments, const Point& from,
                              TakeBlock take) {
   // An idle member begins several segments at the same index. Start with the first of these,
@@ -263,7 +278,7 @@ Result<WalkEnd> walk_archive(Disk& disk, const std::vector<Segment>& segments, c
   }
   Walk walk{disk, from, take};
   for (std::size_t at = first; at < segments.size() && !walk.is_over(); ++at) {
-    if (const Status read = walk.read(segments[at]); !read) return read.error();
+    if (const Status read = walk.read(std::span{segments}.subspan(at)); !read) return read.error();
   }
   return walk.end();
 }

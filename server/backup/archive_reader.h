@@ -2,7 +2,9 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -13,6 +15,18 @@ namespace quorate::backup {
 
 inline constexpr std::string_view kSegmentEnding = ".changes";
 
+struct Segment;
+
+// Supplies segments that are not files, such as the objects of a bucket.
+class SegmentSource {
+ public:
+  virtual ~SegmentSource() = default;
+  // Returns the bytes of the first segment, which are valid until the next call. The caller will
+  // probably ask for the other segments next. Code::data_loss: the segment is corrupt or missing.
+  virtual Result<std::string_view> read(std::span<const Segment> upcoming) = 0;
+  [[nodiscard]] virtual std::string name_of(const Segment& segment) const = 0;
+};
+
 struct Segment {
   std::filesystem::path path;
   std::uint64_t number = 0;
@@ -20,6 +34,10 @@ struct Segment {
   // The "index before" of the first block. Nothing if the segment has no readable beginning.
   std::optional<Index> after{};
   Index whole_since{};
+  // Takes the place of `path`, and is shared by all segments of the archive. `bytes` is then the
+  // compressed size.
+  std::shared_ptr<SegmentSource> source{};
+  Point end{};  // known only with a source
 };
 
 // Nothing unless this is the name of a segment.
@@ -39,6 +57,12 @@ struct SegmentEnd {
 
 // Reads and checks all blocks of one segment.
 [[nodiscard]] Result<SegmentEnd> read_segment(Disk& disk, const Segment& segment);
+
+// Calls `take` with each block of the first segment, until it returns false. The other segments
+// are those that the caller will read next. Code::data_loss: the segment is corrupt.
+[[nodiscard]] Status read_blocks(
+    Disk& disk, std::span<const Segment> upcoming,
+    FunctionRef<Result<bool>(const BlockHead& head, std::string_view payload)> take);
 
 // The archive has changes that cannot be reached, because earlier ones are missing or corrupt.
 struct Gap {

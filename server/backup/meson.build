@@ -29,6 +29,7 @@ backup_lib = static_library(
   'restore/left_out.cc',
   'restore/restore_plan.cc',
   'restore/restore_point.cc',
+  'restore/rivals.cc',
   'restore/unfinished_copy.cc',
   'snapshot_label.cc',
   'write_snapshot.cc',

@@ -39,9 +39,7 @@ struct ArchivedBackups : SampleBackups {
   [[nodiscard]] doctest::String refusal(const Wanted& wanted = {}) const {
     return plan(wanted).error().message.c_str();
   }
-  static Status replay(const RestorePlan& planned) {
-    return ArchivedChanges{planned}.rows([](const mvcc::StoredRow&) { return Status{}; });
-  }
+  static Status replay(const RestorePlan& planned) { return ArchivedChanges{planned}.check(); }
 
   std::filesystem::path snapshot = add(10, day(1)).value().path;
   std::filesystem::path segment = segment_path(folder.archive(), 1);

@@ -2,12 +2,14 @@
 #include "server/datadir/snapshot/import_snapshot.h"
 
 #include <algorithm>
+#include <malloc.h>
 
 #include <doctest/doctest.h>
 
 #include "common/sys/event_loop.h"
 #include "common/text/hex.h"
 #include "server/datadir/open/data_dir.h"
+#include "server/datadir/snapshot/kept_rows.h"
 #include "server/mvcc/stored_form.h"
 #include "server/replica/apply/conf_state_json.h"
 #include "server/v2store/stored_node.h"
@@ -69,6 +71,13 @@ std::string value_of(const DataDir& data, Bucket bucket, const std::string& key)
   }
   return "(none)";
 }
+
+struct NoLaterChanges final : LaterChanges {
+  [[nodiscard]] std::uint64_t bytes() const override { return 0; }
+  [[nodiscard]] Revision compacted() const override { return {}; }
+  Status replay(TakeRow, UnversionedState*, Report) const override { return {}; }
+  Status reread(const KeptRows&, TakeRow, Report) const override { return {}; }
+};
 
 }  // namespace
 
@@ -151,6 +160,46 @@ TEST_CASE("revisions that clients may have seen are skipped, and count as compac
   CHECK(changes_in(data).front() == "1006 ");
   CHECK(value_of(data, Bucket::meta, "scheduledCompactRev") ==
         replica::encode_revision(Revision{1006}));
+}
+
+TEST_CASE("a restore from backups finishes the compaction during which its snapshot was saved") {
+  ImportFixture f;
+  const NoLaterChanges later;
+  f.import.later = &later;
+  f.sample.buckets["meta"]["scheduledCompactRev"] = replica::encode_revision(Revision{5});
+  SUBCASE("no row was dropped yet") {}
+  SUBCASE("a tombstone has lost its put") {
+    f.sample.rows.erase(f.sample.rows.begin(), f.sample.rows.begin() + 2);
+  }
+  REQUIRE(f.import_bytes(f.sample.with_hash()).has_value());
+  DataDir data = f.open();
+  CHECK(changes_in(data) == std::vector<std::string>{"4 a", "5 -b", "6 a"});
+}
+
+TEST_CASE("the search for the kept rows forgets deleted keys and old revisions") {
+  constexpr std::int64_t kLast = 100'000;
+  const auto for_each_row = [](auto take) {
+    for (std::int64_t n = 2; n <= kLast; ++n) {
+      mvcc::Row::Fields fields;
+      fields.revision.main = Revision{n};
+      take({fields, n == 10 ? "once" : "often", {}});
+      if (n % 2 == 1) fields.kind = mvcc::RowKind::tombstone;
+      take({fields, "lock/" + std::to_string(n / 2), {}});
+    }
+  };
+  KeptRows kept{Revision{kLast}};
+  const std::size_t bytes_before = mallinfo2().uordblks;
+  for_each_row([&](const mvcc::StoredRow& row) { kept.add(row); });
+  CHECK(mallinfo2().uordblks < bytes_before + 1'000'000);
+  kept.finish();
+  std::vector<std::string> keys;
+  for_each_row([&](const mvcc::StoredRow& row) {
+    if (kept.contains(row)) keys.emplace_back(row.key);
+  });
+  CHECK(keys == std::vector<std::string>{"once", "often", "lock/50000"});
+  CHECK(kept.count_min() == 3);
+  CHECK(kept.may_have_any(Revision{9}, Revision{10}));
+  CHECK_FALSE(kept.may_have_any(Revision{10}, Revision{kLast - 1}));
 }
 
 TEST_CASE("an invalid snapshot is refused, and nothing is left behind") {

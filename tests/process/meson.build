@@ -83,6 +83,7 @@ process_tests = {
   'backup/bucket_disk' : {'args' : with_ctl, 'timeout' : 180},
   'backup/bucket_loss' : {'args' : with_ctl, 'timeout' : 180},
   'backup/bucket_repair' : {'args' : with_ctl, 'timeout' : 300},
+  'backup/bucket_restore' : {'args' : with_ctl, 'timeout' : 300, 'suite' : 'release'},
   'backup/restore_disk' : {'args' : with_ctl},
   'backup/restore_point' : {'args' : with_ctl, 'timeout' : 180},
   'backup/restoring' : {'args' : with_ctl, 'timeout' : 180},

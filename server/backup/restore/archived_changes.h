@@ -12,10 +12,11 @@ class ArchivedChanges final : public datadir::LaterChanges {
   explicit ArchivedChanges(const RestorePlan& plan) : plan_{plan} {}
 
   [[nodiscard]] std::uint64_t bytes() const override;
-  Status rows(FunctionRef<Status(const mvcc::StoredRow&)> take) const override;
-  Status others(
-      FunctionRef<void(replica::BucketChange)> take_change,
-      FunctionRef<void(v2store::NodeChange, v2store::EventIndex)> take_node) const override;
+  [[nodiscard]] Revision compacted() const override { return plan_.compacted; }
+  Status replay(TakeRow take, datadir::UnversionedState* state, Report report) const override;
+  Status reread(const datadir::KeptRows& kept, TakeRow take, Report report) const override;
+  // Reads the rows as a restore does, and discards them.
+  Status check() const;
 
  private:
   const RestorePlan& plan_;

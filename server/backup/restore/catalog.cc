@@ -72,8 +72,8 @@ void find_foreign_files(Catalog& catalog) {
     const std::filesystem::path path = catalog.folder / item.name;
     if (std::error_code ignored; !std::filesystem::is_directory(path, ignored)) {
       if (!item.name.ends_with(".db")) add(foreign_file(path));
-    } else if (const auto files = files_below(path, kForeignFilesMax)) {
-      std::ranges::for_each(*files, add);
+    } else {
+      (void)visit_files(path, kForeignFilesMax, add);
     }
   }
 }
@@ -112,19 +112,26 @@ ForeignFile foreign_file(const std::filesystem::path& path) {
           std::chrono::system_clock::from_time_t(info.st_mtime)};
 }
 
-Result<std::vector<ForeignFile>> files_below(const std::filesystem::path& folder,
-                                             std::size_t count_max) {
-  std::vector<ForeignFile> files;
+Status visit_files(const std::filesystem::path& folder, std::size_t count_max,
+                   FunctionRef<void(ForeignFile)> take) {
+  // The copy of a bucket has 150,000 files a week. As paths, they would take five times the memory.
+  std::vector<std::string> files;
   std::error_code error;
   std::filesystem::recursive_directory_iterator each{
       folder, std::filesystem::directory_options::follow_directory_symlink, error};
   for (; !error && each != end(each) && count_max > 0; each.increment(error), --count_max) {
     std::error_code ignored;
-    if (!each->is_directory(ignored)) files.push_back(foreign_file(each->path()));
+    if (!each->is_directory(ignored)) files.push_back(each->path().native());
   }
   if (error) return Error{Code::unavailable, folder.string() + ": " + error.message()};
-  std::ranges::sort(files, {}, &ForeignFile::path);
-  return files;
+  // Paths compare name by name, so a slash must sort before all other characters.
+  for (std::string& file : files) std::ranges::replace(file, '/', '\0');
+  std::ranges::sort(files);
+  for (std::string& file : files) {
+    std::ranges::replace(file, '\0', '/');
+    take(foreign_file(file));
+  }
+  return {};
 }
 
 bool is_backup_folder(const std::filesystem::path& folder) {

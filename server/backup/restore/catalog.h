@@ -40,9 +40,10 @@ struct ForeignFile {
 // Of a folder that holds no history, only this many files are looked at.
 inline constexpr std::size_t kForeignFilesMax = 1000;
 
-// The files at any depth, sorted. Stops after `count_max` files and folders.
-[[nodiscard]] Result<std::vector<ForeignFile>> files_below(const std::filesystem::path& folder,
-                                                           std::size_t count_max);
+// Calls `take` with the files at any depth, in the order of their paths. Stops after `count_max`
+// files and folders.
+Status visit_files(const std::filesystem::path& folder, std::size_t count_max,
+                   FunctionRef<void(ForeignFile)> take);
 
 struct Catalog {
   std::filesystem::path folder;

@@ -6,6 +6,7 @@
 #include "common/fs/posix_disk.h"
 #include "common/text/typed_time.h"
 #include "server/backup/restore/left_out.h"
+#include "server/replica/apply/conf_state_json.h"
 
 namespace quorate::backup {
 namespace {
@@ -18,6 +19,7 @@ struct Reach {
   bool is_wanted = false;  // otherwise the state is an earlier one
   bool drops_entries = false;
   Timing next_timing = Timing::prompt;  // of the block behind a wanted time
+  Revision compacted{};
 };
 
 std::string describe(const Wanted& wanted) {
@@ -42,23 +44,37 @@ std::vector<const SnapshotInfo*> bases_for(const History& history, const Wanted&
   return bases;
 }
 
+// True if the wanted state includes the block, or a part of it.
+bool includes_block(const Wanted& wanted, const Point& before, const BlockHead& head) {
+  if (wanted.index) return before.index < *wanted.index && head.end.index <= *wanted.index;
+  if (wanted.revision) return before.revision < *wanted.revision;
+  return !wanted.time || head.end.time <= *wanted.time;
+}
+
 Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const Wanted& wanted) {
   PosixDisk disk;
   bool drops_entries = false;
+  Revision compacted;
+  const auto note_entry = [&](const ArchivedEntry& entry) {
+    drops_entries = drops_entries || entry.revision_before == wanted.revision;
+    if (wanted.revision && entry.revision_before >= *wanted.revision) return;
+    for (const replica::BucketChange& change : entry.changes) {
+      // Of this bucket, the archive has only the scheduled compactions.
+      if (change.bucket != replica::Bucket::meta || !change.value) continue;
+      compacted = std::max(compacted, replica::decode_revision(*change.value).value_or(Revision{}));
+    }
+  };
   Timing next_timing = Timing::prompt;
   Clock::Wall latest = base.point.time;  // a later block may come from a clock that is behind
   auto end = walk_archive(
       disk, history.segments, base.point,
       [&](const Point& before, const BlockHead& head, std::string_view payload) -> Result<bool> {
         latest = std::max(latest, head.end.time);
-        if (wanted.index) return before.index < *wanted.index && head.end.index <= *wanted.index;
-        if (wanted.time && head.end.time > *wanted.time) next_timing = timing_of(payload);
-        if (!wanted.revision) return !wanted.time || head.end.time <= *wanted.time;
-        if (before.revision >= *wanted.revision) return false;
-        if (head.end.revision < *wanted.revision) return true;
-        const Status parsed = parse_entries(payload, [&](const ArchivedEntry& entry) {
-          drops_entries = drops_entries || entry.revision_before == *wanted.revision;
-        });
+        if (!includes_block(wanted, before, head)) {
+          next_timing = timing_of(payload);
+          return false;
+        }
+        const Status parsed = parse_entries(payload, note_entry);
         return parsed ? Result<bool>{true} : parsed.error();
       });
   if (!end) return end.error();
@@ -69,7 +85,7 @@ Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const
     is_wanted = end->refused || latest >= (wanted.is_whole_second ? second : *wanted.time);
   }
   if (wanted.index) is_wanted = end->reached.index == *wanted.index;
-  return Reach{&history, &base, std::move(*end), is_wanted, drops_entries, next_timing};
+  return Reach{&history, &base, std::move(*end), is_wanted, drops_entries, next_timing, compacted};
 }
 
 // A block cannot be cut at an index, because consecutive changes of users and roles are archived as
@@ -216,6 +232,7 @@ Status check_other_files(const Catalog& catalog, const Wanted& wanted, const Res
 Result<RestorePlan> make_plan(const Catalog& catalog, const Reach& chosen,
                               const std::optional<std::string>& loss, const Wanted& wanted) {
   RestorePlan plan{*chosen.base, chosen.history->segments, chosen.end.reached};
+  plan.compacted = chosen.compacted;
   if (wanted.revision && chosen.is_wanted) {
     plan.end.revision = *wanted.revision;
     plan.stops_at_revision = true;

@@ -33,6 +33,7 @@ struct RestorePlan {
   bool stops_at_revision = false;
   bool drops_entries = false;           // that block has other changes before the next revision
   std::vector<std::string> warnings{};  // messages; they name all that is newer (left_out.h)
+  Revision compacted{};                 // by the changes up to `end`; 0 if they have no compaction
 };
 
 // Checks the hash of the chosen snapshot, and falls back on an older snapshot if the check fails.

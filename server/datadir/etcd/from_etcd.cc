@@ -410,7 +410,7 @@ Status FromEtcd::write_backend(FunctionRef<Status(std::uint64_t bytes)> progress
   {
     backend::RowLoader rows{to_.backend.string()};
     // etcd creates its buckets only after its WAL.
-    const auto last = database_->has_keys ? copy_rows(database_->file, {}, rows, progress)
+    const auto last = database_->has_keys ? copy_rows(database_->file, rows, progress)
                                           : Result<mvcc::Row::Fields>{mvcc::Row::Fields{}};
     if (!last && last.error().code == Code::data_loss) return corrupt_database(last.error());
     if (!last) return last.error();

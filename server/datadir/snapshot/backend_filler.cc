@@ -28,11 +28,9 @@ void BackendFiller::add(replica::BucketChange change) {
   grew_by(sizeof added + added.key.size() + (added.value ? added.value->size() : 0));
 }
 
-void BackendFiller::begin_v2_store(v2store::EventIndex index, v2store::EventIndex history_begin,
-                                   const v2store::Statistics& statistics) {
+void BackendFiller::set_v2_index(v2store::EventIndex index) {
   batch_.v2_store.index = index;
-  batch_.v2_store.history_begin = history_begin;
-  batch_.v2_store.statistics = statistics;
+  batch_.v2_store.history_begin = index.next();
 }
 
 void BackendFiller::add(v2store::NodeChange node) {
@@ -40,13 +38,11 @@ void BackendFiller::add(v2store::NodeChange node) {
   grew_by(sizeof added + added.key.size() + (added.state ? added.state->value.size() : 0));
 }
 
-void BackendFiller::add(v2store::EventPtr event) {
-  batch_.v2_store.events.push_back(std::move(event));
-}
-
 void BackendFiller::add(const v2store::Store& keys) {
   const v2store::History& history = keys.history();
-  begin_v2_store(keys.index(), history.begin(), keys.statistics());
+  batch_.v2_store.index = keys.index();
+  batch_.v2_store.history_begin = history.begin();
+  batch_.v2_store.statistics = keys.statistics();
   const v2store::Node& root = keys.tree().root();
   const auto enter = [&](const v2store::Node& node) {
     if (&node != &root) add(v2store::NodeChange{v2store::path_of(node), node});
@@ -54,7 +50,7 @@ void BackendFiller::add(const v2store::Store& keys) {
   };
   v2store::walk(root, enter, [](const v2store::Node&) {});
   for (auto index = history.begin(); index < history.next(); index = index.next()) {
-    add(history.at(index));
+    batch_.v2_store.events.push_back(history.at(index));
   }
 }
 

@@ -18,12 +18,10 @@ class BackendFiller {
 
   void add(replica::BucketChange change);
 
-  // Call before the first node or event, and whenever the v2 index advances.
-  void begin_v2_store(v2store::EventIndex index, v2store::EventIndex history_begin,
-                      const v2store::Statistics& statistics);
+  // Call before the first node. The v2 store gets no event history.
+  void set_v2_index(v2store::EventIndex index);
   void add(v2store::NodeChange node);
-  void add(v2store::EventPtr event);
-  // Instead of the three calls above: a whole v2 store, with its events.
+  // Instead of the two calls above: a whole v2 store, with its events.
   void add(const v2store::Store& keys);
 
   // Call once, at the end. Ensures: the backend is durable.

@@ -29,7 +29,7 @@ Status convert_snapshot(const std::filesystem::path& etcd_file, const std::strin
   if (!file) return file.error();
   {
     backend::RowLoader rows{backend.string()};
-    const auto last = copy_rows(*file, {}, rows, [&](std::uint64_t) { return go_on(); });
+    const auto last = copy_rows(*file, rows, [&](std::uint64_t) { return go_on(); });
     if (!last) return last.error();
     rows.finish();
   }

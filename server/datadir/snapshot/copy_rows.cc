@@ -3,7 +3,6 @@
 #include <string>
 
 #include "common/boltfile/cursor.h"
-#include "server/mvcc/stored_form.h"
 
 namespace quorate::datadir {
 namespace {
@@ -16,35 +15,46 @@ Error corrupt(const std::string& what) {
 
 }  // namespace
 
-Result<mvcc::Row::Fields> copy_rows(const boltfile::File& file, std::optional<Revision> until,
-                                    backend::RowLoader& rows,
-                                    FunctionRef<Status(std::uint64_t bytes)> progress,
-                                    MissingLeases* missing) {
+Status read_rows(const boltfile::File& file, std::optional<Revision> until,
+                 FunctionRef<void(const mvcc::StoredRow&)> take,
+                 FunctionRef<Status(std::uint64_t bytes)> progress) {
   const auto bucket = file.bucket("key");
   if (!bucket) return corrupt(bucket.error().message);
   if (!*bucket) return Error{Code::data_loss, "the file is a database, but not an etcd database"};
-  mvcc::Row::Fields last;
+  Revision last;
   std::uint64_t bytes = 0;
   std::uint64_t bytes_reported = 0;
   auto cursor = (*bucket)->cursor();
   for (;;) {
     const auto pair = cursor.next();
     if (!pair) return corrupt(pair.error().message);
-    if (!*pair) return last;
-    auto row = mvcc::parse_stored((*pair)->key, (*pair)->value);
+    if (!*pair) return {};
+    const auto row = mvcc::parse_stored((*pair)->key, (*pair)->value);
     if (!row) {
-      return corrupt("it has no intact key change after revision " +
-                     std::to_string(last.revision.main.value()));
+      return corrupt("it has no intact key change after revision " + std::to_string(last.value()));
     }
-    if (until && row->fields.revision.main > *until) return last;
-    row->fields.number = last.number.next();
-    last = row->fields;
-    rows.add(last, row->key, row->value);
-    if (missing != nullptr) missing->add_row(row->key, last.lease);
+    if (until && row->fields.revision.main > *until) return {};
+    last = row->fields.revision.main;
+    take(*row);
     bytes += (*pair)->key.size() + (*pair)->value.size();
     if (bytes - bytes_reported < kBytesPerReport) continue;
     if (const Status go_on = progress(bytes_reported = bytes); !go_on) return go_on.error();
   }
+}
+
+void append_row(const mvcc::StoredRow& row, mvcc::Row::Fields& last, backend::RowLoader& rows) {
+  const RowNumber number = last.number.next();
+  last = row.fields;
+  last.number = number;
+  rows.add(last, row.key, row.value);
+}
+
+Result<mvcc::Row::Fields> copy_rows(const boltfile::File& file, backend::RowLoader& rows,
+                                    FunctionRef<Status(std::uint64_t bytes)> progress) {
+  mvcc::Row::Fields last;
+  const auto append = [&](const mvcc::StoredRow& row) { append_row(row, last, rows); };
+  if (const Status read = read_rows(file, {}, append, progress); !read) return read.error();
+  return last;
 }
 
 }  // namespace quorate::datadir

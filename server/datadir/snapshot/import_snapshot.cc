@@ -16,8 +16,10 @@
 #include "server/datadir/new_directory.h"
 #include "server/datadir/snapshot/backend_filler.h"
 #include "server/datadir/snapshot/copy_rows.h"
+#include "server/datadir/snapshot/kept_rows.h"
 #include "server/datadir/snapshot/missing_leases.h"
 #include "server/datadir/snapshot/read_bucket.h"
+#include "server/datadir/snapshot/unversioned_state.h"
 #include "server/lease/record.h"
 #include "server/membership/member_json.h"
 #include "server/replica/apply/conf_state_json.h"
@@ -31,6 +33,7 @@ using replica::Bucket;
 using replica::BucketChange;
 
 constexpr const char* kScheduled = "scheduledCompactRev";
+constexpr const char* kFinished = "finishedCompactRev";
 
 Error corrupt(const Error& found) {
   return {Code::data_loss, "the snapshot is corrupt: " + found.message};
@@ -47,12 +50,13 @@ class Import {
   Status copy();
   Status read_leases();
   Status copy_keys();
-  Status copy_later_rows(mvcc::Row::Fields& last, backend::RowLoader& rows) const;
-  Status copy_later_changes(BackendFiller& backend) const;
-  Status report(std::uint64_t bytes) const;
+  Status copy_snapshot_rows(mvcc::Row::Fields& last, backend::RowLoader& rows);
+  Status copy_with_later_rows(mvcc::Row::Fields& last, backend::RowLoader& rows);
+  Status report(std::uint64_t done_bytes, std::uint64_t whole_bytes) const;
   void skip_revisions(const mvcc::Row::Fields& last, backend::RowLoader& rows);
-  Status copy_buckets(BackendFiller& backend) const;
-  Status copy_v2_store(BackendFiller& backend) const;
+  // The target is a BackendFiller or an UnversionedState.
+  Status copy_buckets(auto& target) const;
+  Status copy_v2_store(auto& target) const;
   void begin_cluster(BackendFiller& backend) const;
   void grant_missing_leases(BackendFiller& backend) const;
   Status write_log() const;
@@ -64,6 +68,7 @@ class Import {
   [[nodiscard]] std::string name() const {
     return import_.name.empty() ? import_.snapshot.string() : import_.name;
   }
+  [[nodiscard]] Revision meta_revision(std::string_view key) const;
   [[nodiscard]] Revision compacted() const;
   // Every member's WAL starts after the entries that would have added the members.
   [[nodiscard]] Index applied() const { return Index{import_.cluster.members().size()}; }
@@ -76,7 +81,9 @@ class Import {
   std::optional<SnapshotFile> snapshot_;
   std::stop_source is_stopped_;     // stops the thread that checks the hash
   std::vector<BucketChange> meta_;  // how far the keys are compacted
+  std::optional<Revision> bumped_;  // the new revision, if revisions are skipped
   MissingLeases missing_;
+  UnversionedState unversioned_;  // only with later changes
 };
 
 Status Import::run() {
@@ -120,9 +127,12 @@ Status Import::copy() {
   if (const Status read = read_leases(); !read) return read;
   if (const Status copied = copy_keys(); !copied) return copied;
   BackendFiller backend{directory_->parts().backend, applied(), kTerm};
-  if (const Status copied = copy_buckets(backend); !copied) return copied;
-  if (const Status copied = copy_v2_store(backend); !copied) return copied;
-  if (const Status copied = copy_later_changes(backend); !copied) return copied;
+  if (import_.later != nullptr) {
+    unversioned_.write_to(backend);
+  } else if (const Status copied = copy_buckets(backend); !copied) {
+    return copied;
+  }
+  if (bumped_) backend.add({Bucket::meta, kScheduled, replica::encode_revision(*bumped_)});
   grant_missing_leases(backend);
   begin_cluster(backend);
   backend.finish();
@@ -131,12 +141,15 @@ Status Import::copy() {
 
 // ---- The keys
 
+Revision Import::meta_revision(std::string_view key) const {
+  const auto found = std::ranges::find(meta_, key, &BucketChange::key);
+  if (found == meta_.end()) return {};
+  return replica::decode_revision(*found->value).value_or(Revision{});
+}
+
 Revision Import::compacted() const {
-  Revision newest;
-  for (const auto& each : meta_) {
-    newest = std::max(newest, replica::decode_revision(*each.value).value_or(Revision{}));
-  }
-  return newest;
+  const Revision later = import_.later == nullptr ? Revision{} : import_.later->compacted();
+  return std::max({meta_revision(kScheduled), meta_revision(kFinished), later});
 }
 
 Status Import::copy_keys() {
@@ -147,59 +160,76 @@ Status Import::copy_keys() {
                                          std::to_string(compacted.value())};
   }
   backend::RowLoader rows{directory_->parts().backend.string()};
-  // Later changes revoke leases together with their keys, so no lease can be missing.
-  auto last = copy_rows(
-      snapshot_->file(), import_.at, rows, [this](std::uint64_t bytes) { return report(bytes); },
-      import_.later == nullptr ? &missing_ : nullptr);
-  if (!last) return last.error();
-  const Revision newest = std::max(last->revision.main, compacted);
+  mvcc::Row::Fields last;
+  const Status copied =
+      import_.later == nullptr ? copy_snapshot_rows(last, rows) : copy_with_later_rows(last, rows);
+  if (!copied) return copied;
+  const Revision newest = std::max(last.revision.main, compacted);
   const Revision end = std::max(newest, Revision{1});  // revision 1 is the empty store
   if (import_.at && *import_.at > end) {
     return Error{Code::out_of_range, "revision " + std::to_string(import_.at->value()) +
                                          " is not in the snapshot, which ends at revision " +
                                          std::to_string(end.value())};
   }
-  last->revision.main = newest;
-  if (const Status copied = copy_later_rows(*last, rows); !copied) return copied;
-  if (import_.revisions_skipped > 0) skip_revisions(*last, rows);
+  last.revision.main = newest;
+  if (import_.revisions_skipped > 0) skip_revisions(last, rows);
   rows.finish();
   return {};
 }
 
-Status Import::report(std::uint64_t bytes) const {
-  const std::uint64_t whole =
-      snapshot_->file().database_bytes() + (import_.later == nullptr ? 0 : import_.later->bytes());
-  if (!import_.progress || import_.progress(std::min(bytes, whole), whole)) return {};
+Status Import::report(std::uint64_t done_bytes, std::uint64_t whole_bytes) const {
+  if (!import_.progress || import_.progress(std::min(done_bytes, whole_bytes), whole_bytes)) {
+    return {};
+  }
   return Error{Code::cancelled, "stopped"};
 }
 
-Status Import::copy_later_rows(mvcc::Row::Fields& last, backend::RowLoader& rows) const {
-  constexpr std::int64_t kRowsPerReport = 1024;
-  if (import_.later == nullptr) return {};
-  std::uint64_t bytes = snapshot_->file().database_bytes();
-  return import_.later->rows([&](const mvcc::StoredRow& row) {
-    const RowNumber number = last.number.next();
-    last = row.fields;
-    last.number = number;
-    rows.add(last, row.key, row.value);
-    bytes += mvcc::stored_key_size(last) + row.key.size() + row.value.size();
-    return number.value() % kRowsPerReport == 0 ? report(bytes) : Status{};
-  });
+Status Import::copy_snapshot_rows(mvcc::Row::Fields& last, backend::RowLoader& rows) {
+  const boltfile::File& file = snapshot_->file();
+  const auto append = [&](const mvcc::StoredRow& row) {
+    append_row(row, last, rows);
+    missing_.add_row(row.key, row.fields.lease);
+  };
+  return read_rows(file, import_.at, append,
+                   [&](std::uint64_t bytes) { return report(bytes, file.database_bytes()); });
 }
 
-Status Import::copy_later_changes(BackendFiller& backend) const {
-  if (import_.later == nullptr) return {};
-  return import_.later->others(
-      [&](BucketChange change) {
-        // skip_revisions() scheduled a compaction beyond every archived one. Do not overwrite it.
-        if (change.bucket != Bucket::meta || import_.revisions_skipped == 0) {
-          backend.add(std::move(change));
-        }
-      },
-      [&](v2store::NodeChange node, v2store::EventIndex index) {
-        backend.begin_v2_store(index, index.next(), {});
-        backend.add(std::move(node));
-      });
+// The archive has every row since the snapshot, which can be many times the quota. To write them
+// and delete them again would leave gaps in the pages. So a first pass finds the rows that the last
+// compaction keeps, and a second pass writes only those. The file never exceeds its final size.
+//
+// Later changes revoke leases together with their keys, so no lease can be missing.
+Status Import::copy_with_later_rows(mvcc::Row::Fields& last, backend::RowLoader& rows) {
+  const boltfile::File& file = snapshot_->file();
+  const LaterChanges& later = *import_.later;
+  const bool has_compacted_rows = compacted() > meta_revision(kFinished);
+  const std::uint64_t pass_bytes = file.database_bytes() + later.bytes();
+  const auto report_from = [&](std::uint64_t begin) {
+    return [&, begin](std::uint64_t bytes) {
+      return report(begin + bytes, has_compacted_rows ? 2 * pass_bytes : pass_bytes);
+    };
+  };
+  const auto replay = [&](LaterChanges::TakeRow take) {
+    Status read = copy_buckets(unversioned_);
+    if (read) read = read_rows(file, {}, take, report_from(0));
+    if (read) read = later.replay(take, &unversioned_, report_from(file.database_bytes()));
+    return read;
+  };
+  if (!has_compacted_rows) {
+    return replay([&](const mvcc::StoredRow& row) { append_row(row, last, rows); });
+  }
+
+  KeptRows kept{compacted()};
+  Status read = replay([&](const mvcc::StoredRow& row) { kept.add(row); });
+  if (!read) return read;
+  kept.finish();
+  const auto append = [&](const mvcc::StoredRow& row) {
+    if (kept.contains(row)) append_row(row, last, rows);
+  };
+  read = read_rows(file, {}, append, report_from(pass_bytes));
+  if (read) read = later.reread(kept, append, report_from(pass_bytes + file.database_bytes()));
+  if (!read || last.number.value() >= kept.count_min()) return read;
+  return Error{Code::aborted, LaterChanges::kChangedMeanwhile};
 }
 
 // As etcd does: add a row with an empty key at the new revision, and schedule a compaction up to
@@ -212,8 +242,7 @@ void Import::skip_revisions(const mvcc::Row::Fields& last, backend::RowLoader& r
   fields.create_revision = newest;
   fields.version = 1;
   rows.add(fields, {}, {});
-  std::erase_if(meta_, [](const BucketChange& each) { return each.key == kScheduled; });
-  meta_.push_back({Bucket::meta, kScheduled, replica::encode_revision(newest)});
+  bumped_ = newest;
 }
 
 // ---- Leases
@@ -241,8 +270,8 @@ void Import::grant_missing_leases(BackendFiller& backend) const {
 
 // ---- The buckets
 
-Status Import::copy_buckets(BackendFiller& backend) const {
-  const auto add = [&](BucketChange pair) { backend.add(std::move(pair)); };
+Status Import::copy_buckets(auto& target) const {
+  const auto add = [&](BucketChange pair) { target.add(std::move(pair)); };
   for (const BucketChange& pair : meta_) add(pair);
   for (const Bucket bucket : backend::kBuckets) {
     if (bucket == Bucket::meta) continue;
@@ -251,11 +280,11 @@ Status Import::copy_buckets(BackendFiller& backend) const {
       continue;
     if (const Status read = read_bucket(snapshot_->file(), bucket, add); !read) return read;
   }
-  return {};
+  return copy_v2_store(target);
 }
 
 // Only our own snapshots have the v2 store. The root node comes first, and carries the v2 index.
-Status Import::copy_v2_store(BackendFiller& backend) const {
+Status Import::copy_v2_store(auto& target) const {
   const auto bucket = snapshot_->file().bucket(v2store::kBucket);
   if (!bucket) return corrupt(bucket.error());
   if (!*bucket) return {};
@@ -267,10 +296,9 @@ Status Import::copy_v2_store(BackendFiller& backend) const {
     auto node = v2store::parse_stored_node((*pair)->value);
     if (!node) return corrupt(node.error());
     if (is_root) {
-      const v2store::EventIndex index = node->state->modified;
-      backend.begin_v2_store(index, index.next(), {});  // the event history is not restored
+      target.set_v2_index(node->state->modified);
     } else {
-      backend.add(std::move(*node));
+      target.add(std::move(*node));
     }
   }
 }

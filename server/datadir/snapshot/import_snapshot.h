@@ -24,17 +24,27 @@ namespace quorate::datadir {
 // seconds.
 inline constexpr std::int64_t kRegrantedTtl = 60;
 
+class KeptRows;
+class UnversionedState;
+
 // The changes that followed a snapshot. Each function delivers them in order.
 class LaterChanges {
  public:
+  using TakeRow = FunctionRef<void(const mvcc::StoredRow&)>;
+  // Gets the part of bytes() that is done. An error stops the reading.
+  using Report = FunctionRef<Status(std::uint64_t bytes)>;
+
+  static constexpr const char* kChangedMeanwhile =
+      "the archive changed while it was read; try again";
+
   virtual ~LaterChanges() = default;
 
   [[nodiscard]] virtual std::uint64_t bytes() const = 0;  // an estimate, for progress reports
-  virtual Status rows(FunctionRef<Status(const mvcc::StoredRow&)> take) const = 0;
-  // Each node comes with the index that the v2 store had after the change.
-  virtual Status others(
-      FunctionRef<void(replica::BucketChange)> take_change,
-      FunctionRef<void(v2store::NodeChange, v2store::EventIndex)> take_node) const = 0;
+  [[nodiscard]] virtual Revision compacted() const = 0;   // by these changes; 0 if not at all
+  // Passes all rows to `take`. Applies the other changes to `state`, unless it is null.
+  virtual Status replay(TakeRow take, UnversionedState* state, Report report) const = 0;
+  // Passes at least the kept rows to `take`. Requires: replay() has succeeded.
+  virtual Status reread(const KeptRows& kept, TakeRow take, Report report) const = 0;
 };
 
 struct SnapshotImport {
@@ -53,14 +63,15 @@ struct SnapshotImport {
   std::function<bool(std::uint64_t done, std::uint64_t whole)> progress{};
   // The snapshot's name in messages, if `snapshot` is only a temporary file.
   std::string name{};
-  // Applied on top of the snapshot; may be null. Cannot be combined with `at`.
+  // Applied on top of the snapshot; may be null. Cannot be combined with `at`. The rows that are
+  // compacted after these changes are left out, even those of the snapshot.
   const LaterChanges* later = nullptr;
   bool is_dry_run = false;  // no server will start on the directory
 };
 
 // Restores leases, users, roles and alarms too. The members are those of the new cluster. The
-// directory appears complete and durable, or not at all. Memory use does not grow with the number
-// of keys. Logs a warning for each result that may surprise the operator.
+// directory appears complete and durable, or not at all. Only with `later` does memory use grow
+// with the number of keys. Logs a warning for each result that may surprise the operator.
 Status import_snapshot(const SnapshotImport& import, const Clock& clock, const Log& log);
 
 }  // namespace quorate::datadir

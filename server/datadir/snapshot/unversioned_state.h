@@ -1,0 +1,31 @@
+// The part of a store that has no history: leases, users, roles, alarms and the v2 store. A restore
+// applies the archive's changes here, so the backend gets only their result. A server holds the
+// same state in memory.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "server/replica/base/ports.h"
+
+namespace quorate::datadir {
+
+class BackendFiller;
+
+class UnversionedState {
+ public:
+  void add(replica::BucketChange change);
+  void add(v2store::NodeChange node);
+  void set_v2_index(v2store::EventIndex index) { v2_index_ = index; }
+
+  void write_to(BackendFiller& backend) const;
+
+ private:
+  std::map<std::pair<replica::Bucket, std::string>, std::string> pairs_;
+  std::map<std::string, v2store::NodeState> nodes_;
+  std::optional<v2store::EventIndex> v2_index_;
+};
+
+}  // namespace quorate::datadir

@@ -8,7 +8,6 @@
 
 namespace quorate::mvcc {
 
-using keytree::Cell;
 using keytree::Change;
 using keytree::Entry;
 using keytree::History;
@@ -55,6 +54,7 @@ std::optional<Found> seen_at(const Entry& entry, Revision at) {
     if (entry.revision() > at) return std::nullopt;
     return only_put(entry);
   }
+  if (entry.cell().is_dead_at(at)) return std::nullopt;
   const Change* change = entry.history()->at(at);
   if (change == nullptr || change->is_tombstone()) return std::nullopt;
   return found_in(*entry.history(), *change);
@@ -105,8 +105,7 @@ Path seek_behind(const keytree::Tree& tree, const KeyRange& range) {
 // Visits entry `i` of the leaf if its key exists at `at`. False if the walk ends there.
 [[gnu::always_inline]] inline bool look_at(const Node& leaf, std::uint32_t i, KeyReader& keys,
                                            Revision at, KeyIndex::Visitor visitor, Effort* effort) {
-  const Cell cell = leaf.cell(i);
-  if (auto found = cell.is_dead_at(at) ? std::nullopt : seen_at(Entry{cell}, at)) {
+  if (auto found = seen_at(Entry{leaf.cell(i)}, at)) {
     found->key = keys.key(i);
     if (visitor(*found) == KeyIndex::Visit::stop) return false;
   }

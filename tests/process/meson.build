@@ -159,6 +159,7 @@ process_tests = {
   'limits/huge_value' : {'timeout' : 300, 'suite' : 'on-demand'},  # moves over a gigabyte
   'limits/large_requests' : {},
   'limits/last_bytes' : {},
+  'limits/history_limits' : {'args' : with_ctl, 'timeout' : 180},
   'limits/long_responses' : {'name' : 'long_answers', 'timeout' : 180, 'suite' : 'release'},
   'limits/many_keep_alives' : {'timeout' : 180},
   'limits/members_first' : {},

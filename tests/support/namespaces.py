@@ -3,6 +3,7 @@
 import ctypes
 import fcntl
 import os
+import shlex
 import socket
 import struct
 import subprocess
@@ -24,6 +25,20 @@ def can_unshare(*options, probe=("true",)):
     """False if the system refuses the namespaces, or the command `probe` in them."""
     done = subprocess.run([*unshare(*options), *probe], capture_output=True, check=False)
     return done.returncode == 0
+
+
+def cgroup_mounts():
+    with open("/proc/self/mountinfo", encoding="utf-8") as mounts:
+        return [line.split()[4] for line in mounts if " - cgroup" in line]
+
+
+def showing_memory_limit(limit):
+    """The start of a command line whose program sees this limit, or none. Plain files cover the
+    cgroups in a mount namespace of its own, so nothing enforces the limit."""
+    script = "".join(f"mount -t tmpfs none {point}; echo {limit or 'max'} | "
+                     f"tee {point}/memory.max >{point}/memory.limit_in_bytes; "
+                     for point in map(shlex.quote, cgroup_mounts()))
+    return unshare("--mount", script=script + 'exec "$@"')
 
 
 def hold_namespaces(*options, script="", cwd=None):

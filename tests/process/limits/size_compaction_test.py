@@ -3,6 +3,7 @@
 import concurrent.futures
 import itertools
 import json
+import random
 import threading
 
 from support.cases.access_case import AccessCase
@@ -19,6 +20,7 @@ from support.waiting import wait_for
 QUOTA = 16 * MEGABYTE
 BY_SIZE = ("--auto-compaction-mode=size", f"--quota-backend-bytes={QUOTA}")
 VALUE = bytes(MEGABYTE // 8)
+SMALL_VALUE = bytes(200)
 PER_QUOTA = QUOTA // len(VALUE)
 NO_SPACE = "mvcc: database space exceeded"
 COMPACTED = "etcdserver: mvcc: required revision has been compacted"
@@ -44,6 +46,27 @@ def findings(member):
 
 def update(caller, count, key=b"key"):
     return [caller.put(key, VALUE) for _ in range(count)][-1]
+
+
+def insert_small(member, caller, share):
+    """Fills this share of the quota with small values, and returns their keys."""
+    keys = []
+    while (missing := int(share * QUOTA) - int(member.status()["dbSizeInUse"])) > 0:
+        for _ in range(1 + missing // (300 * 128)):
+            keys += [b"small/%07d" % (len(keys) + each) for each in range(128)]
+            caller.put_all(keys[-128:], SMALL_VALUE)
+        flush(member)
+    return keys
+
+
+def update_at_random(caller, keys, share):
+    choice = random.Random(1)
+    for _ in range(int(share * QUOTA) // (128 * len(SMALL_VALUE))):
+        caller.put_all(choice.sample(keys, 128), SMALL_VALUE)
+
+
+def rewrites(member):
+    return len(member.lines("rewrote the backend to return free space"))
 
 
 def insert(caller, count):
@@ -153,6 +176,32 @@ class SizeCompactionTest(AccessCase):
         insert(caller, PER_QUOTA * 9 // 10)
         newest = update(caller, PER_QUOTA)
         self.assertEqual(caller.call("KV/Range", key=b"key", revision=newest - 1)["count"], 1)
+
+    def test_random_updates_go_on_beside_the_live_data_that_the_manual_allows(self):
+        member = self.single(*BY_SIZE)
+        caller = self.anonymous(member)
+        update_at_random(caller, insert_small(member, caller, 0.95), 0.5)
+        self.assertNotIn("alarms", overview(member))
+        wait_for("the file is within the quota",
+                 lambda: int(member.status()["dbSizeInUse"]) < QUOTA * 1.01)
+
+    def test_a_full_store_is_not_rewritten_again_and_again(self):
+        member = self.single(*BY_SIZE)
+        caller = self.anonymous(member)
+        keys = insert_small(member, caller, 0.995)
+        self.assertIn(NO_SPACE, failure_of(lambda: update_at_random(caller, keys, 0.5))[1])
+        self.assertLessEqual(rewrites(member), 1)
+
+    def test_a_store_beyond_its_quota_is_compacted_and_repacked(self):
+        member = self.single(BY_SIZE[0])
+        caller = self.anonymous(member)
+        update_at_random(caller, insert_small(member, caller, 0.7), 0.6)
+        caller.call("KV/Compact", revision=update(caller, 1), physical=True)
+        update(caller, 2 * PER_QUOTA)
+        member.stop()
+        member.start(BY_SIZE[1])
+        update(self.anonymous(member), 1)
+        self.assertNotIn("alarms", overview(member))
 
     def test_the_mode_frees_a_store_that_history_has_filled(self):
         member = self.single(BY_SIZE[1])

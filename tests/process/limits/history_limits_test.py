@@ -1,0 +1,112 @@
+"""With --auto-compaction-mode=size, history also gives way to the memory and to the disk."""
+
+import hashlib
+import json
+import os
+
+from support.cases.access_case import AccessCase
+from support.cases.small_disk import SmallDiskCase, main, take_space
+from support.cluster import form, lead, start_all
+from support.cluster_member import await_same_hash
+from support.ctl import endpoints, run_ctl
+from support.member import MEGABYTE
+from support.namespaces import cgroup_mounts, showing_memory_limit
+from support.waiting import wait_for
+
+BY_SIZE = "--auto-compaction-mode=size"
+MEMORY = 128 * MEGABYTE
+DISK_MEGABYTES = 100
+VALUE = bytes(MEGABYTE // 8)
+
+
+def compacted(member):
+    return int(member.ask("inspect/overview", {}).get("compact_revision", 0))
+
+
+def limits(member):
+    report = json.loads(run_ctl(endpoints(member), "status", "-w", "json").stdout)
+    return {each["name"]: each.get("history_limit") for each in report["members"]}
+
+
+def create_keys(caller, prefix):
+    """Their names take half a megabyte of memory."""
+    caller.put_all(prefix + hashlib.sha256(b"%d" % each).digest() * 128 for each in range(128))
+
+
+def run_jobs(caller, megabytes):
+    for number in range(2 * megabytes):
+        create_keys(caller, b"job/%d/" % number)
+        caller.call("KV/DeleteRange", key=b"job/", range_end=b"job0")
+
+
+def update(caller, megabytes):
+    return [caller.put(b"key", VALUE) for _ in range(8 * megabytes)][-1]
+
+
+class MemoryTest(AccessCase):
+    def limited(self, *flags):
+        if not cgroup_mounts():
+            self.skipTest("needs a mounted cgroup file system")
+        member = form([self.member("a", *flags)])[0]
+        member.start(through=showing_memory_limit(MEMORY))
+        return member
+
+    def test_deleted_keys_do_not_outgrow_the_memory_even_without_a_quota(self):
+        member = self.limited(BY_SIZE, "--quota-backend-bytes=-1")
+        run_jobs(self.anonymous(member), 150)
+        self.assertEqual(limits(member), {"a": "memory"})
+        wait_for("the index is within its budget", lambda: compacted(member) > 4 * (150 - 48))
+        if not os.environ.get("QUORATE_SANITIZED"):
+            wait_for("the member is within its limit", lambda: member.memory() < MEMORY)
+
+    def test_live_keys_that_fill_the_memory_cost_no_history(self):
+        member = self.limited(BY_SIZE)
+        caller = self.anonymous(member)
+        for number in range(120):
+            caller.put(b"heartbeat", b"%d" % number)
+            create_keys(caller, b"live/%d/" % number)
+        self.assertEqual(limits(member), {"a": "memory"})
+        self.assertLessEqual(compacted(member), 0)
+
+    def test_other_modes_do_not_compact_for_the_memory(self):
+        member = self.limited("--auto-compaction-retention=10h")
+        run_jobs(self.anonymous(member), 50)
+        self.assertEqual(limits(member), {"a": None})
+        self.assertLessEqual(compacted(member), 0)
+
+
+class DiskTest(SmallDiskCase, AccessCase):
+    def test_no_write_fails_on_a_disk_that_is_smaller_than_the_quota(self):
+        member = form([self.on_disk("a", DISK_MEGABYTES, BY_SIZE)])[0]
+        member.start()
+        caller = self.anonymous(member)
+        newest = update(caller, 2 * DISK_MEGABYTES)
+        self.assertEqual(limits(member), {"a": "disk"})
+        self.assertEqual(caller.call("KV/Range", key=b"key", revision=newest - 8)["count"], 1)
+
+    def test_a_follower_compacts_for_its_own_disk(self):
+        small = self.on_disk("c", DISK_MEGABYTES, BY_SIZE)
+        members = form([self.member("a", BY_SIZE), self.member("b", BY_SIZE), small])
+        start_all(members)
+        lead(members[0], members)
+        caller = self.anonymous(members[0])
+        for _ in range(DISK_MEGABYTES * 3 // 4):
+            update(caller, 2)
+            small.ask("inspect/usage", {})  # waits until its backend has the writes
+        await_same_hash(members)
+        self.assertEqual(limits(small)["c"], "disk")
+
+    def test_history_stays_if_it_cannot_make_up_for_another_programs_files(self):
+        member = form([self.on_disk("a", 4 * DISK_MEGABYTES, BY_SIZE)])[0]
+        member.start()
+        caller = self.anonymous(member)
+        update(caller, 5)
+        take_space(member, leave=20 * MEGABYTE)
+        wait_for("the disk is the limit", lambda: limits(member) == {"a": "disk"})
+        member.await_line("nearly full")
+        self.assertIn("no space on the disk", caller.refusal("KV/Put", key=b"key", value=VALUE))
+        self.assertLessEqual(compacted(member), 0)
+
+
+if __name__ == "__main__":
+    main()

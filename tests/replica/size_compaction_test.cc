@@ -118,10 +118,15 @@ TEST_CASE("history stays if dropping it cannot relieve the memory or the disk") 
 }
 
 TEST_CASE("the tightest limit is the first at which a compaction is due") {
-  CHECK(StoreUse{{100, 60}, {100, 30}, {200, 60}}.tightest() == Limit::quota);
-  CHECK(StoreUse{{100, 60}, {100, 45}, {200, 60}}.tightest() == Limit::memory);
-  CHECK(StoreUse{{100, 60}, {100, 30}, {140, 60}}.tightest() == Limit::disk);
-  CHECK(StoreUse{{100, 60}, {100, 30}, {-5, 60}}.tightest() == Limit::disk);
+  const auto mb = [](std::int64_t limit, std::int64_t used) {
+    return LimitUse{limit * kMegabyte, used * kMegabyte};
+  };
+  CHECK(StoreUse{mb(100, 60), mb(100, 30), mb(200, 60)}.tightest() == Limit::quota);
+  CHECK(StoreUse{mb(100, 60), mb(100, 45), mb(200, 60)}.tightest() == Limit::memory);
+  CHECK(StoreUse{mb(100, 60), mb(100, 30), mb(140, 60)}.tightest() == Limit::disk);
+  CHECK(StoreUse{mb(100, 60), mb(100, 30), mb(-5, 60)}.tightest() == Limit::disk);
+  const StoreUse empty{mb(2000, 0), {100 * kMegabyte, 200}, {9000 * kMegabyte, 65'536}};
+  CHECK(empty.tightest() == Limit::quota);
 }
 
 TEST_CASE("history goes before NOSPACE if a repack or an estimate's error may free the rest") {

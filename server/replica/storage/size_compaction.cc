@@ -83,8 +83,13 @@ bool StoreUse::is_pressing(Limit limit) const {
   return limit == Limit::quota ? use.wanted_bytes > 0 : use.free_bytes() <= use.limit_bytes / 8;
 }
 
+// An almost empty store tells nothing about its keys, so it counts as one with a large value.
 Limit StoreUse::tightest() const {
-  return std::ranges::max(kAllLimits, {}, [this](Limit limit) { return fullness(*this, limit); });
+  constexpr std::int64_t kAssumedBytes = 1 << 20;
+  StoreUse grown = *this;
+  grown.quota.used_bytes += kAssumedBytes;
+  grown.disk.used_bytes += kAssumedBytes;
+  return std::ranges::max(kAllLimits, {}, [&](Limit limit) { return fullness(grown, limit); });
 }
 
 bool StoreUse::has_moved_since(const StoreUse& measured) const {

@@ -28,7 +28,8 @@ void SizeCompactor::end_turn() {
   const bool is_leader = replica_.node().role() == raft::Role::leader;
   if (!is_leader && use.quota.wanted_bytes == 0) use.quota = {};
   if (!use.is_nearly_full(replica::Limit::quota)) replica_.quota().set_mostly_live(false);
-  if (use.is_nearly_full(use.tightest()) && is_due(use)) measure(use);
+  const auto is_nearly_full = [&](replica::Limit limit) { return use.is_nearly_full(limit); };
+  if (std::ranges::any_of(replica::kAllLimits, is_nearly_full) && is_due(use)) measure(use);
 }
 
 bool SizeCompactor::is_due(const replica::StoreUse& use) const {

@@ -97,6 +97,12 @@ bool has_space_for_repack(const replica::BackendSize& size, std::uint64_t free_d
   return bytes_of_copy(size, copied_bytes) <= std::max(space - kWriteBytes, space / 2);
 }
 
+bool is_repack_due_for_disk(const replica::BackendSize& size, std::uint64_t usable_disk_bytes) {
+  const std::int64_t left_bytes = capped(usable_disk_bytes) - bytes_of_copy(size, 0);
+  return left_bytes >= size.used_bytes / 8 && left_bytes < 2 * size.used_bytes &&
+         replica::is_repack_due(size.used_bytes, size.gap_bytes, left_bytes);
+}
+
 void VacuumPolicy::note_write(const replica::BackendSize& size) {
   if (!is_fragmented(size)) fragmented_since_.reset();
   growth_bytes_ += size.used_bytes - std::exchange(used_bytes_, size.used_bytes);

@@ -25,6 +25,10 @@ namespace quorate::backend {
 // a repack, which has no other way.
 [[nodiscard]] bool has_space_for_repack(const replica::BackendSize& size,
                                         std::uint64_t free_disk_bytes, std::int64_t copied_bytes);
+// True if the gaps should be closed now, because the disk will soon have no space for the copy.
+// `usable_disk_bytes` is the free space beyond the reserve, so this repack refuses no put.
+[[nodiscard]] bool is_repack_due_for_disk(const replica::BackendSize& size,
+                                          std::uint64_t usable_disk_bytes);
 
 // A vacuum writes live pages once more, which is wasted if the file soon grows back. A
 // cycle lasts from one compaction to the next. The file keeps as much free space as the last cycles
@@ -55,8 +59,7 @@ class VacuumPolicy {
 
   // Call regularly. If a vacuum is due, returns the free space that it should leave in the file.
   [[nodiscard]] std::optional<std::int64_t> decide(const Facts& facts);
-  // Gaps count against the quota, and cost little otherwise. So only a store near its quota is
-  // repacked automatically.
+  // True if a repack is due for the quota. Far below the quota, gaps cost little.
   [[nodiscard]] bool wants_repack(const replica::BackendSize& size) const;
 
  private:

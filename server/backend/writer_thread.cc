@@ -57,6 +57,7 @@
 #include "common/fs/held_directory.h"
 #include "common/overload.h"
 #include "common/stop_process.h"
+#include "common/sys/disk_space.h"
 #include "server/backend/lock_holders.h"
 #include "server/backend/sqlite/retrying_files.h"
 
@@ -377,8 +378,8 @@ bool WriterThread::commit(Queue part) {
   replica::BackendWritten state;
   if (!retry_making_space([&] { state = writer().write(part.batches); })) return false;
   vacuum_policy_.note_write(state.size);
-  consider_repack(state.size);  // the quota may be full before the next tick
-  state.size.is_repacking = vacuum_.is_repacking();
+  // The quota may be full before the next tick.
+  if (vacuum_policy_.wants_repack(state.size)) try_begin_repack();
   unsynced_commits_.push_back(state.commit_time);
   has_new_commit_ = true;
   executor_.post([callbacks = std::move(part.callbacks), state]() mutable {
@@ -518,8 +519,8 @@ void WriterThread::refresh_gaps() {
   if (unsynced_commits_.empty()) checkpoint();  // tells the replica; otherwise one follows soon
 }
 
-void WriterThread::consider_repack(const replica::BackendSize& size) {
-  if (compactions_ > 0 || vacuum_.is_repacking() || !vacuum_policy_.wants_repack(size)) return;
+void WriterThread::try_begin_repack() {
+  if (compactions_ > 0 || vacuum_.is_repacking()) return;
   if (defragment_begun_) return;  // or a series of repacks could keep the request from ending
   vacuum_.begin_repack();
   post_vacuum_step();
@@ -532,7 +533,10 @@ void WriterThread::consider_vacuum(Pace pace) {
                                   writer().free_disk_bytes(), compactions_ > 0};
   const std::optional<std::int64_t> kept_bytes = vacuum_policy_.decide(facts);
   const bool is_stepping = vacuum_state_ == VacuumState::stepping;
-  consider_repack(size);
+  const DiskSpace disk = disk_space(file_.file().descriptor()).value_or(DiskSpace{});
+  if (vacuum_policy_.wants_repack(size) || is_repack_due_for_disk(size, disk.bytes())) {
+    try_begin_repack();
+  }
   if (is_stepping) return;
   if (kept_bytes) vacuum_.begin(Vacuum::Trigger::automatic, *kept_bytes);
   if (kept_bytes || vacuum_.is_repacking() || vacuum_state_ == VacuumState::waiting)

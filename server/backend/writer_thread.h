@@ -98,7 +98,7 @@ class WriterThread {
   void warn_of_long_reader();
   void drop_slice(Deletion job);
   void consider_vacuum(Pace pace);
-  void consider_repack(const replica::BackendSize& size);
+  void try_begin_repack();
   void refresh_gaps();
   void post_vacuum_step();
   void vacuum_step();

@@ -90,7 +90,6 @@ struct BackendSize {
   // The part of used_bytes that a repack would free, estimated to about 1% of the file. It is fresh
   // at the start, after a snapshot's installation and at the end of a drop, and 0 after a repack.
   std::int64_t gap_bytes = 0;
-  bool is_repacking = false;  // so used_bytes is about to fall; only a write's result tells
 };
 
 // The backend's state after a write.

@@ -11,6 +11,7 @@
 #include "ctl/shell/text/text.h"
 #include "ctl/v3/client/error_text.h"
 #include "ctl/v3/client/http_get.h"
+#include "server/backend_port/repack_rule.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -76,16 +77,29 @@ Result<QuotaUse> await_space(Client& client, std::uint64_t bytes,
   }
 }
 
-// With --auto-compaction-mode=size, the member compacts this history when it must. Otherwise 0.
-std::int64_t compactable_bytes(Client& client, std::chrono::nanoseconds timeout) {
+// The part of the size in use that the member frees by itself when it must.
+struct Reclaimable {
+  std::int64_t gap_bytes = 0;
+  std::int64_t history_bytes = 0;  // only with --auto-compaction-mode=size
+};
+
+Reclaimable read_reclaimable(Client& client, std::chrono::nanoseconds timeout) {
   constexpr std::chrono::minutes kCountTimeout{10};
   const auto now = std::chrono::steady_clock::now();
   const auto overview = client.call(rpc::kOverview, quoratepb::OverviewRequest{}, now + timeout);
-  if (!overview || !overview->compacts_by_size()) return 0;
-  const auto usage = client.call(rpc::kUsage, quoratepb::UsageRequest{}, now + kCountTimeout);
-  if (!usage) return 0;
-  return usage->total().history_bytes() +
-         usage->total().history_revisions() * std::int64_t{PageFill::kColumnBytes};
+  if (!overview) return {};
+  Reclaimable found;
+  // By then, the store has grown to its quota.
+  const std::int64_t full_bytes = overview->quota() + overview->db_gap_bytes();
+  if (replica::is_repack_worthwhile(full_bytes, overview->db_gap_bytes())) {
+    found.gap_bytes = overview->db_gap_bytes();
+  }
+  if (!overview->compacts_by_size()) return found;
+  if (const auto usage = client.call(rpc::kUsage, quoratepb::UsageRequest{}, now + kCountTimeout)) {
+    found.history_bytes = usage->total().history_bytes() +
+                          usage->total().history_revisions() * std::int64_t{PageFill::kColumnBytes};
+  }
+  return found;
 }
 
 // bbolt may fill only half of each page, so the estimate cannot tell whether the write fits etcd.
@@ -131,8 +145,8 @@ Status check_quota(Client& client, const Growth& growth, std::chrono::nanosecond
     if (bytes >= kBulkBytes && !use->has_space_for(bytes * 5 / 2)) warn_if_etcd(client, timeout);
     return {};
   }
-  const std::int64_t history_bytes = compactable_bytes(client, timeout);
-  use->used_bytes -= std::min(history_bytes, use->used_bytes);
+  const auto [gap_bytes, history_bytes] = read_reclaimable(client, timeout);
+  use->used_bytes -= std::min(gap_bytes + history_bytes, use->used_bytes);
   if (use->has_space_for(bytes)) return {};
   return Error{
       Code::failed_precondition,

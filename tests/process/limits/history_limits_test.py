@@ -84,6 +84,17 @@ class DiskTest(SmallDiskCase, AccessCase):
         self.assertEqual(limits(member), {"a": "disk"})
         self.assertEqual(caller.call("KV/Range", key=b"key", revision=newest - 8)["count"], 1)
 
+    def test_gaps_do_not_fill_a_small_disk(self):
+        """Each new key lies between two updates, so compactions leave the pages a third full."""
+        member = form([self.on_disk("a", DISK_MEGABYTES, BY_SIZE)])[0]
+        member.start()
+        caller = self.anonymous(member)
+        for number in range(27 * MEGABYTE // (42 * 440)):
+            keys = [key for each in range(42)
+                    for key in (b"new/%d/%d" % (number, each), b"a%d" % each, b"b%d" % each)]
+            caller.put_all(keys, bytes(400))
+        member.await_line("rewrote the backend")
+
     def test_a_follower_compacts_for_its_own_disk(self):
         small = self.on_disk("c", DISK_MEGABYTES, BY_SIZE)
         members = form([self.member("a", BY_SIZE), self.member("b", BY_SIZE), small])

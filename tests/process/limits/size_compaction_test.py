@@ -254,18 +254,27 @@ class SizeCompactionTest(AccessCase):
         for number in range(12):
             must(member, "PUT", f"/v2/keys/{number}", "value=" + "v" * MEGABYTE)
 
+    def imported(self, member, count):
+        flush(member)
+        with open(self.path("keys.json"), "w", encoding="ascii") as file:
+            json.dump([{"key": f"new/{count}/{number}", "value": "v" * len(VALUE)}
+                       for number in range(count)], file)
+        return run_ctl(endpoints(member), "import", file.name)
+
     def test_an_import_counts_on_the_compaction(self):
         member = self.single(*BY_SIZE)
         update(self.anonymous(member), PER_QUOTA * 7 // 10)
+        self.assertEqual(self.imported(member, PER_QUOTA * 6 // 10).returncode, 0)
+        self.assertIn("quota", self.imported(member, PER_QUOTA // 2).stderr)
+        self.assertNotIn("alarms", overview(member))
 
-        def imported(count):
-            flush(member)
-            with open(self.path("keys.json"), "w", encoding="ascii") as file:
-                json.dump([{"key": f"new/{count}/{number}", "value": "v" * len(VALUE)}
-                           for number in range(count)], file)
-            return run_ctl(endpoints(member), "import", file.name)
-        self.assertEqual(imported(PER_QUOTA * 6 // 10).returncode, 0)
-        self.assertIn("quota", imported(PER_QUOTA // 2).stderr)
+    def test_an_import_counts_on_the_repack_in_every_mode(self):
+        member = self.single(BY_SIZE[1])
+        caller = self.anonymous(member)
+        update_at_random(caller, insert_small(member, caller, 0.45), 0.2)
+        caller.call("KV/Compact", revision=update(caller, 1), physical=True)
+        self.assertGreater(int(member.status()["dbSizeInUse"]), QUOTA * 0.6)
+        self.assertEqual(self.imported(member, PER_QUOTA * 45 // 100).returncode, 0)
         self.assertNotIn("alarms", overview(member))
 
     def test_authentication_does_not_stop_it(self):

@@ -2,11 +2,13 @@
 
 import contextlib
 import copy
+import ctypes
 import http.client
 import json
 import os
 import signal
 import subprocess
+import time
 
 from support.encoding import key_value
 from support.ports import free_port
@@ -117,6 +119,13 @@ class Server:
             self.process.wait()
             self.check_alive()
         return sizes[0]
+
+    def cpu_seconds(self):
+        """Of all threads since the start. /proc would round it to 10 ms."""
+        clock = ctypes.c_int()
+        if error := ctypes.CDLL(None).clock_getcpuclockid(self.process.pid, ctypes.byref(clock)):
+            raise OSError(error, "clock_getcpuclockid")
+        return time.clock_gettime(clock.value)
 
     # ---- The log
 

@@ -10,6 +10,7 @@ import os
 import pathlib
 import shutil
 import signal
+import statistics
 import subprocess
 import tempfile
 import time
@@ -28,7 +29,7 @@ COMPACTION_FLAGS = {"size": ["--auto-compaction-mode=size"], "client": []}
 # The old store may cost the young store's figure times the factor, plus the constant.
 MARGINS = {
     "memory, MiB": (1.25, 4),
-    "CPU time of a lock, ms": (2, 0.2),
+    "CPU time of a lock, in puts": (2, 0),
     "CPU time of a start, ms": (2, 30),
     "backend in use, MiB": (1.5, 2),
     # The WAL can have 16 MiB since a checkpoint, and the backend keeps free pages for a while.
@@ -102,9 +103,9 @@ class Store:
     # ---- Measuring
 
     def costs(self):
-        """In the order of MARGINS. Other work can only add CPU time, so the least counts."""
+        """In the order of MARGINS."""
         return [self.memory_at_rest() / MEGABYTE,
-                min(self.lock_ms() for _ in range(5)),
+                statistics.median(self.lock_in_puts() for _ in range(15)),
                 min(self.start_ms() for _ in range(3)),
                 int(self.server.status()["dbSizeInUse"]) / MEGABYTE,
                 shutil.disk_usage(self.server.directory).used / MEGABYTE]
@@ -120,11 +121,16 @@ class Store:
         wait_for("the server comes to rest", is_steady, pause=0.2)
         return samples[-1]
 
-    def lock_ms(self, count=20):
+    def lock_in_puts(self):
+        """On a busy machine, a short request takes up to five times the CPU time. That slows the
+        puts too."""
+        return self.cpu_seconds_of(self.load.lock_and_unlock) / self.cpu_seconds_of(self.load.put)
+
+    def cpu_seconds_of(self, request):
         before = self.server.cpu_seconds()
-        for _ in range(count):
-            self.load.lock_and_unlock()
-        return (self.server.cpu_seconds() - before) * 1000 / count
+        for _ in range(10):
+            request()
+        return self.server.cpu_seconds() - before
 
     def start_ms(self):
         self.stop()

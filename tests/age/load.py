@@ -64,6 +64,9 @@ class Load:
         self._write("Lock/Lock", request)
         self._write("Lock/Unlock", bytes_field(1, b"/lock/%x" % lease))
 
+    def put(self):
+        self._write("KV/Put", bytes_field(1, b"/put"))
+
     def _update_values(self):
         operations = []
         for size, count in UPDATES.items():

@@ -83,11 +83,14 @@ std::string history_fact(const ClusterState& state) {
   return fmt::format("{}, compacted at {}", text, *state.compact_revision);
 }
 
-// The leader compacts, so its limit applies.
+// Any member compacts for its own memory or disk, and then nobody reaches the quota.
 std::string history_limit_fact(const ClusterState& state) {
-  const auto leader = std::ranges::find_if(state.members, &MemberState::is_leader);
-  if (leader == state.members.end() || leader->history_limit.empty()) return {};
-  return fmt::format("by size; the {} limits the history", shown(leader->history_limit));
+  std::string limit;
+  for (const MemberState& member : state.members) {
+    if (member.history_limit.empty()) continue;
+    if (limit.empty() || limit == "quota") limit = member.history_limit;
+  }
+  return limit.empty() ? "" : fmt::format("by size; the {} limits the history", shown(limit));
 }
 
 // One member may know of a loss before the others, so the worst view counts. A member that has

@@ -91,9 +91,9 @@ std::string BackendCopy::path() const {
   return backend_path_ + kCopySuffix;
 }
 
-std::int64_t BackendCopy::file_bytes() const {
+std::int64_t BackendCopy::file_bytes_for(const std::string& backend_path) {
   struct ::stat status {};
-  return held::stat(path().c_str(), &status) == 0 ? status.st_size : 0;
+  return held::stat((backend_path + kCopySuffix).c_str(), &status) == 0 ? status.st_size : 0;
 }
 
 bool BackendCopy::copy_slice(Database& source) {

@@ -27,6 +27,8 @@ class BackendCopy {
 
   // Says why no copy could replace this file. Null if one can.
   [[nodiscard]] static const char* obstacle(Database& source, const KeptFile& file);
+  // The disk space that a copy of this backend takes now. Thread: any.
+  [[nodiscard]] static std::int64_t file_bytes_for(const std::string& backend_path);
   // Removes the copy of this backend that a crash has left.
   static void remove_leftover(const std::string& backend_path);
 
@@ -38,7 +40,7 @@ class BackendCopy {
   BackendCopy& operator=(const BackendCopy&) = delete;
 
   [[nodiscard]] std::string path() const;
-  [[nodiscard]] std::int64_t file_bytes() const;
+  [[nodiscard]] std::int64_t file_bytes() const { return file_bytes_for(backend_path_); }
   // False once a compaction has deleted rows from the copy.
   [[nodiscard]] bool is_packed() const { return is_packed_; }
 

@@ -21,6 +21,8 @@ constexpr std::int64_t kSurplusShare = 16;
 constexpr std::int64_t kSurplusBytesMin = 1 << 20;
 // With less free space on the disk, replication slows down (docs/limits.md).
 constexpr std::int64_t kLowDiskBytes = 256'000'000;
+// A repack leaves this much of the disk to the writes.
+constexpr std::int64_t kWriteBytes = 10'000'000;
 // More than any disk has, and small enough to add to.
 constexpr std::int64_t kUnlimitedBytes = std::int64_t{1} << 60;
 // etcd's alert etcdDatabaseHighFragmentationRatio fires after ten minutes of is_fragmented().
@@ -92,13 +94,12 @@ bool has_space_for_copy(const replica::BackendSize& size, std::uint64_t free_dis
 
 bool has_space_for_repack(const replica::BackendSize& size, std::uint64_t free_disk_bytes,
                           std::int64_t copied_bytes) {
-  constexpr std::int64_t kWriteBytes = 10'000'000;
   const std::int64_t space = capped(free_disk_bytes) + copied_bytes;
   return bytes_of_copy(size, copied_bytes) <= std::max(space - kWriteBytes, space / 2);
 }
 
-bool is_repack_due_for_disk(const replica::BackendSize& size, std::uint64_t usable_disk_bytes) {
-  const std::int64_t left_bytes = capped(usable_disk_bytes) - bytes_of_copy(size, 0);
+bool is_repack_due_for_disk(const replica::BackendSize& size, std::uint64_t free_disk_bytes) {
+  const std::int64_t left_bytes = capped(free_disk_bytes) - kWriteBytes - bytes_of_copy(size, 0);
   return left_bytes >= size.used_bytes / 8 && left_bytes < 2 * size.used_bytes &&
          replica::is_repack_due(size.used_bytes, size.gap_bytes, left_bytes);
 }

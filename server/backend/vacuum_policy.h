@@ -26,9 +26,9 @@ namespace quorate::backend {
 [[nodiscard]] bool has_space_for_repack(const replica::BackendSize& size,
                                         std::uint64_t free_disk_bytes, std::int64_t copied_bytes);
 // True if the gaps should be closed now, because the disk will soon have no space for the copy.
-// `usable_disk_bytes` is the free space beyond the reserve, so this repack refuses no put.
+// Nobody has asked for this repack, so it begins only if it leaves ample space to the writes.
 [[nodiscard]] bool is_repack_due_for_disk(const replica::BackendSize& size,
-                                          std::uint64_t usable_disk_bytes);
+                                          std::uint64_t free_disk_bytes);
 
 // A vacuum writes live pages once more, which is wasted if the file soon grows back. A
 // cycle lasts from one compaction to the next. The file keeps as much free space as the last cycles

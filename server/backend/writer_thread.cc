@@ -57,7 +57,6 @@
 #include "common/fs/held_directory.h"
 #include "common/overload.h"
 #include "common/stop_process.h"
-#include "common/sys/disk_space.h"
 #include "server/backend/lock_holders.h"
 #include "server/backend/sqlite/retrying_files.h"
 
@@ -533,8 +532,7 @@ void WriterThread::consider_vacuum(Pace pace) {
                                   writer().free_disk_bytes(), compactions_ > 0};
   const std::optional<std::int64_t> kept_bytes = vacuum_policy_.decide(facts);
   const bool is_stepping = vacuum_state_ == VacuumState::stepping;
-  const DiskSpace disk = disk_space(file_.file().descriptor()).value_or(DiskSpace{});
-  if (vacuum_policy_.wants_repack(size) || is_repack_due_for_disk(size, disk.bytes())) {
+  if (vacuum_policy_.wants_repack(size) || is_repack_due_for_disk(size, facts.free_disk_bytes)) {
     try_begin_repack();
   }
   if (is_stepping) return;

@@ -8,6 +8,7 @@
 #include "common/fs/held_directory.h"
 #include "common/full_disk.h"
 #include "common/sys/disk_space.h"
+#include "server/backend/backend_copy.h"
 #include "server/backend/vacuum_policy.h"
 #include "server/datadir/directory_lock.h"
 #include "server/runtime/part_settings.h"
@@ -20,9 +21,9 @@ constexpr std::uint64_t kUnknownFreeBytes = std::numeric_limits<std::uint64_t>::
 constexpr std::uint64_t kWorkingBytes = 8'000'000;
 
 // The backend's free pages take new rows, and the vacuum returns them to a disk that is low. So
-// they count towards the reserve.
-std::uint64_t bytes_for_puts(const DiskSpace& disk, std::uint64_t free_page_bytes) {
-  const DiskSpace vacuumed{disk.free_bytes + free_page_bytes, disk.kept_bytes};
+// they count towards the reserve. So does the vacuum's copy, which ends by freeing a larger file.
+std::uint64_t bytes_for_puts(const DiskSpace& disk, std::uint64_t returning_bytes) {
+  const DiskSpace vacuumed{disk.free_bytes + returning_bytes, disk.kept_bytes};
   const DiskSpace now{disk.free_bytes, std::min(disk.kept_bytes, kWorkingBytes)};
   return std::min(vacuumed.bytes(), now.bytes());
 }
@@ -45,20 +46,21 @@ struct DiskMonitor::Space {
 };
 
 DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) const {
-  const auto free_page_bytes = static_cast<std::uint64_t>(backend::unused_bytes(size));
+  const datadir::Layout place = data_layout(runtime_.config.member);
+  const auto returning_bytes = static_cast<std::uint64_t>(
+      backend::unused_bytes(size) + backend::BackendCopy::file_bytes_for(place.backend.string()));
   Space space;
   // Each may be a mount point. This use also lets an idle server notice that its files are gone.
-  const datadir::Layout place = data_layout(runtime_.config.member);
   for (const auto& directory : {place.member, place.wal}) {
     const auto disk = disk_space(directory);
     if (!disk) continue;
     const bool has_backend = is_on_same_disk(directory, place.member);
     space.for_wal = std::min(space.for_wal, disk->bytes());
     space.for_puts =
-        std::min(space.for_puts, bytes_for_puts(*disk, has_backend ? free_page_bytes : 0));
+        std::min(space.for_puts, bytes_for_puts(*disk, has_backend ? returning_bytes : 0));
     if (!has_backend) continue;
     const auto free = std::min<std::uint64_t>(disk->free_bytes, replica::LimitUse::kUnlimited);
-    space.backend_limit = size.allocated_bytes + static_cast<std::int64_t>(free) -
+    space.backend_limit = size.used_bytes + static_cast<std::int64_t>(free + returning_bytes) -
                           static_cast<std::int64_t>(disk->kept_bytes);
   }
   return space;

@@ -84,16 +84,17 @@ class DiskTest(SmallDiskCase, AccessCase):
         self.assertEqual(limits(member), {"a": "disk"})
         self.assertEqual(caller.call("KV/Range", key=b"key", revision=newest - 8)["count"], 1)
 
-    def test_gaps_do_not_fill_a_small_disk(self):
-        """Each new key lies between two updates, so compactions leave the pages a third full."""
+    def test_gaps_are_repacked_for_a_small_disk_far_below_the_quota(self):
+        """Every other row is deleted, so the pages stay half full."""
         member = form([self.on_disk("a", DISK_MEGABYTES, BY_SIZE)])[0]
         member.start()
         caller = self.anonymous(member)
-        for number in range(27 * MEGABYTE // (42 * 440)):
-            keys = [key for each in range(42)
-                    for key in (b"new/%d/%d" % (number, each), b"a%d" % each, b"b%d" % each)]
-            caller.put_all(keys, bytes(400))
-        member.await_line("rewrote the backend")
+        for number in range(28 * MEGABYTE // (128 * 500)):
+            keys = [b"%d/%d/%d" % (each % 2, number, each) for each in range(128)]
+            caller.put_all(keys, bytes(460))
+        caller.call("KV/DeleteRange", key=b"1", range_end=b"2")
+        caller.call("KV/Compact", revision=caller.put(b"last", b""), physical=True)
+        wait_for("the gaps are closed", lambda: int(member.status()["dbSize"]) < 17 * MEGABYTE)
 
     def test_a_follower_compacts_for_its_own_disk(self):
         small = self.on_disk("c", DISK_MEGABYTES, BY_SIZE)

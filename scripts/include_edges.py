@@ -115,6 +115,7 @@ FOLDERS = {
     "ctl/keys": "common common/client proto ctl/browse ctl/shell ctl/v3 ctl/v3/client"
                 " ctl/v3/output",
     "ctl/overview": "common common/client common/dial common/grpc common/tls proto"
+                    " server/backend_port"
                     " ctl/shell ctl/v3 ctl/v3/client server/membership",
     "ctl/transfer": "common common/client common/pack ctl/shell ctl/v3 ctl/v3/client"
                     " ctl/v3/output",

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/error.h"
+#include "server/backend_port/repack_rule.h"
 
 namespace quorate::ctl::overview {
 
@@ -99,7 +100,10 @@ struct MemberState {
   std::optional<Backup> backup{};      // etcd does not tell
 
   // etcd holds the whole file against the quota, Quorate only the part in use.
-  [[nodiscard]] std::int64_t charged() const { return is_quorate ? size_in_use : size; }
+  [[nodiscard]] std::int64_t charged() const {
+    if (!is_quorate) return size;
+    return size_in_use - (replica::is_repack_worthwhile(size_in_use, gap_bytes) ? gap_bytes : 0);
+  }
 };
 
 // One of the endpoints that the operator has named, at which another cluster responds.

@@ -275,8 +275,7 @@ void Judge::check_redundancy() {
 void Judge::check_alarms() {
   const char* headline = "The cluster refuses writes.";
   const MemberState* fullest = fullest_of(state_);
-  const bool has_space =
-      fullest != nullptr && fullest->quota > 0 && quota_share(*fullest) < kQuotaShareMax;
+  const bool has_space = fullest != nullptr && has_space_again(*fullest);
   for (const std::string& alarm : state_.alarms) {
     if (alarm == "NOSPACE" && has_space) {
       fail(headline, "alarm",

@@ -50,7 +50,10 @@ constexpr const char* kLiveDataAdvice =
 
 // Gaps do no harm while there is space.
 Finding repack_finding(const MemberState& member) {
-  const bool needs_space = member.is_disk_full || quota_share(member) >= kQuotaShareMax;
+  const bool is_near_quota =
+      member.quota > 0 &&
+      static_cast<double>(member.size_in_use) >= kQuotaShareMax * static_cast<double>(member.quota);
+  const bool needs_space = member.is_disk_full || is_near_quota;
   return {needs_space ? Health::warning : Health::healthy, "repack",
           fmt::format("{} cannot repack its backend: {}.", shown(member.name),
                       shown(member.repack_obstacle)),
@@ -67,6 +70,15 @@ Finding history_finding(const MemberState& member) {
 }
 
 }  // namespace
+
+// Compaction by size keeps a store writable that is far fuller, if the largest request still fits.
+bool has_space_again(const MemberState& fullest) {
+  constexpr std::int64_t kRequestBytesMax = 2 << 20;
+  if (fullest.quota <= 0) return false;
+  const std::int64_t free = fullest.quota - fullest.charged();
+  return quota_share(fullest) < kQuotaShareMax ||
+         (fullest.compacts_by_size && free > std::max(fullest.quota / 20, kRequestBytesMax));
+}
 
 std::string full_store_advice(const ClusterState& state) {
   if (is_full_of_live_data(state)) {

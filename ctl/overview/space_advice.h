@@ -13,6 +13,9 @@ namespace quorate::ctl::overview {
 // From this share of its quota on, a member is nearly full.
 inline constexpr double kQuotaShareMax = 0.8;
 
+// True if the alarm NOSPACE would not return at once after `alarm disarm`.
+[[nodiscard]] bool has_space_again(const MemberState& fullest);
+
 // For the alarm NOSPACE, while the store is still full.
 [[nodiscard]] std::string full_store_advice(const ClusterState& state);
 

@@ -100,8 +100,9 @@ bool has_space_for_repack(const replica::BackendSize& size, std::uint64_t free_d
 
 bool is_repack_due_for_disk(const replica::BackendSize& size, std::uint64_t free_disk_bytes) {
   const std::int64_t left_bytes = capped(free_disk_bytes) - kWriteBytes - bytes_of_copy(size, 0);
-  return left_bytes >= size.used_bytes / 8 && left_bytes < 2 * size.used_bytes &&
-         replica::is_repack_due(size.used_bytes, size.gap_bytes, left_bytes);
+  return left_bytes < 2 * size.used_bytes &&
+         replica::is_repack_due(size.used_bytes, size.gap_bytes,
+                                std::max(left_bytes, size.used_bytes / 10));
 }
 
 void VacuumPolicy::note_write(const replica::BackendSize& size) {

@@ -26,7 +26,7 @@ namespace quorate::backend {
 [[nodiscard]] bool has_space_for_repack(const replica::BackendSize& size,
                                         std::uint64_t free_disk_bytes, std::int64_t copied_bytes);
 // True if the gaps should be closed now, because the disk will soon have no space for the copy.
-// Nobody has asked for this repack, so it begins only if it leaves ample space to the writes.
+// It stays true if that has happened already, so that `status` names the obstacle.
 [[nodiscard]] bool is_repack_due_for_disk(const replica::BackendSize& size,
                                           std::uint64_t free_disk_bytes);
 

@@ -277,12 +277,12 @@ TEST_CASE("a repack may take most of a small disk's free space") {
   CHECK_FALSE(has_space_for_repack(size, 20 * kMB, 0));
 }
 
-TEST_CASE("a small disk gets a repack while the copy still fits beside the writes") {
+TEST_CASE("a small disk makes a repack due far below the quota") {
   const replica::BackendSize sparse{.used_bytes = 100 * kMB, .gap_bytes = 40 * kMB};
   CHECK_FALSE(is_repack_due_for_disk(sparse, 1000 * kMB));
   CHECK(is_repack_due_for_disk(sparse, 200 * kMB));
-  CHECK_FALSE(is_repack_due_for_disk(sparse, 61 * kMB));
-  CHECK_FALSE(is_repack_due_for_disk({.used_bytes = 100 * kMB, .gap_bytes = 9 * kMB}, 200 * kMB));
+  CHECK(is_repack_due_for_disk(sparse, 10 * kMB));
+  CHECK_FALSE(is_repack_due_for_disk({.used_bytes = 100 * kMB, .gap_bytes = 9 * kMB}, 100 * kMB));
 }
 
 TEST_CASE("the closer a store is to its quota, the smaller the gaps that start a repack") {

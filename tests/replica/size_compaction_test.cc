@@ -253,6 +253,25 @@ TEST_CASE("the walk tells how much memory a compaction frees") {
   }
 }
 
+TEST_CASE("a large delete stays undoable until it exceeds the memory and a write follows") {
+  mvcc::KeyIndex index;
+  const auto key = [](std::int64_t number) { return std::to_string(number); };
+  for (std::int64_t row = 1; row <= 1000; ++row) index.put(key(row), Revision{2}, RowNumber{row});
+  for (std::int64_t row = 1; row <= 1000; ++row) {
+    index.remove(key(row), Revision{3}, RowNumber{1000 + row});
+  }
+  const auto compaction_with = [&](std::int64_t free_bytes) {
+    const auto used = static_cast<std::int64_t>(index.memory_bytes());
+    const auto walk = walk_all(index, Revision{-1}, SIZE_MAX);
+    const MeasuredHistory history = measured_by(walk, [](auto) { return 0U; });
+    return decide_by_size({.memory = {used + free_bytes, used}}, history).compact_at;
+  };
+  CHECK_FALSE(compaction_with(-1000));
+  index.put("later", Revision{4}, RowNumber{2001});
+  CHECK_FALSE(compaction_with(1000));
+  CHECK(compaction_with(-1000) == Revision{4});
+}
+
 TEST_CASE("gaps count against the quota only if they are too small for a repack") {
   FullMember member;
   member.replica->set_backend_size({.used_bytes = 150'000, .gap_bytes = 70'000});

@@ -185,9 +185,8 @@ StoreUse Quota::use() const {
   const std::size_t memory = state.store().index().memory_bytes() +
                              state.times().memory_bytes_from(state.store().compacted()) +
                              v2.bytes() + v2.size() * sizeof(v2store::Node);
-  const auto unflushed = static_cast<std::int64_t>(flusher_.unflushed_bytes());
   StoreUse use{.memory = {core_.config.index_bytes_max, static_cast<std::int64_t>(memory)},
-               .disk = {disk_limit_, size.used_bytes + unflushed},
+               .disk = {disk_limit_, size.used_bytes},
                .gap_bytes = size.gap_bytes - excused_gap_bytes()};
   if (core_.config.quota_bytes >= 0) use.quota = {core_.config.quota_bytes, v3_bytes()};
   // The first write may wait only for the disk.

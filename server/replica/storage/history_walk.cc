@@ -44,10 +44,12 @@ bool HistoryWalk::advance(const mvcc::KeyIndex& index) {
 }
 
 // A put is obsolete from the key's next change on. A compaction at a tombstone's own revision keeps
-// the tombstone.
+// the tombstone. The memory of a deleted put counts with its tombstone. Otherwise the rule would
+// compact at the revision of a large delete, which ends its `undo`, but frees none of its keys.
 void HistoryWalk::add_key(std::string_view key, const mvcc::KeyChanges& changes) {
   std::optional<Revision> next_change = std::exchange(seen_of_key_, std::nullopt);
   const Revision from = next_change ? next_change->prev() : newest_;
+  bool is_next_tombstone = false;
   --work_left_;
   changes.for_newest(from, compacted_, [&](const mvcc::KeyChanges::Change& change) {
     if (work_left_ <= 0 && next_change && change.main() != *next_change) {
@@ -55,12 +57,15 @@ void HistoryWalk::add_key(std::string_view key, const mvcc::KeyChanges& changes)
       return false;
     }
     const std::optional<Revision> later = std::exchange(next_change, change.main());
+    const bool is_deleted = std::exchange(is_next_tombstone, change.is_tombstone());
     if (!later && !change.is_tombstone()) return true;
     --work_left_;
     if (!is_in_sample(change.row())) return true;
     Revision dropped_at = later.value_or(newest_.next());
     if (change.is_tombstone()) dropped_at = std::min(dropped_at, change.main().next());
-    const std::size_t index_bytes = sizeof change + (later ? 0 : entry_bytes(key, previous_key_));
+    std::size_t index_bytes = later ? 0 : entry_bytes(key, previous_key_);
+    if (!is_deleted) index_bytes += sizeof change;
+    if (change.is_tombstone()) index_bytes += sizeof change;
     sample_.push_back({change.row(), dropped_at, static_cast<std::uint32_t>(key.size()),
                        static_cast<std::uint32_t>(index_bytes), !change.is_tombstone()});
     return true;
@@ -108,6 +113,7 @@ Result<MeasuredHistory> HistoryWalk::measure(const ReadValueSizes& read, std::in
         std::min<std::uint64_t>(each.has_value ? *value_size++ : 0, value_bytes_max);
     const auto bytes = static_cast<std::int64_t>(pages.add_row(each.key_bytes + value_bytes));
     if (bytes > 0) history.in_file.add(each.dropped_at, weight * bytes);
+    if (each.index_bytes == 0) continue;
     history.in_memory.add(each.dropped_at, weight * each.index_bytes + time_share);
   }
   return history;

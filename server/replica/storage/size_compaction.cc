@@ -52,13 +52,15 @@ std::optional<Revision> cut_for(const StoreUse& store, Limit limit,
   if (!store.is_nearly_full(limit) || history.bytes() < std::max<std::int64_t>(free, 1)) return {};
   if (!can_relieve(store, limit, measured)) return {};
 
-  const std::int64_t missing = limit == Limit::memory ? 0 : 1 - free;
+  const std::int64_t missing = limit == Limit::memory ? store.memory.limit_bytes / 16 : 1 - free;
   const auto least = std::clamp<std::int64_t>(std::max(free / 2, missing), 1, history.bytes());
   const auto [before, cut] = history.cuts_around(std::max(history.bytes() / 2, least));
   const bool keeps_recent = history.bytes() - cut.freed_bytes > history.bytes() / 4;
   if (!keeps_recent && before.freed_bytes >= least) return before.at;
   if (!keeps_recent && !store.is_pressing(limit)) return {};
-  return cut.at > history.newest() && before.freed_bytes > 0 ? before.at : cut.at;
+  // Before a write may exceed the quota for the newest tombstones, all other history must be gone.
+  const bool has_other = limit == Limit::quota && before.freed_bytes > 0;
+  return cut.at > history.newest() && has_other ? before.at : cut.at;
 }
 
 }  // namespace
@@ -77,10 +79,11 @@ bool StoreUse::is_nearly_full(Limit limit) const {
   return fullness(*this, limit) >= 1;
 }
 
-// Writes wait at the quota, but not at the end of the memory or the disk. Those need a margin.
+// Writes wait at the quota, but fail at the end of the disk. So the disk needs a margin.
 bool StoreUse::is_pressing(Limit limit) const {
-  const LimitUse& use = of(limit);
-  return limit == Limit::quota ? use.wanted_bytes > 0 : use.free_bytes() <= use.limit_bytes / 8;
+  if (limit == Limit::quota) return quota.wanted_bytes > 0;
+  if (limit == Limit::memory) return memory.free_bytes() <= 0;
+  return disk.free_bytes() <= disk.limit_bytes / 32 + 2 * std::int64_t{kDiskSpaceMin};
 }
 
 // An almost empty store tells nothing about its keys, so it counts as one with a large value.

@@ -163,13 +163,12 @@ TEST_CASE("a large delete stays until newer history or a write needs its space")
 TEST_CASE("one write passes if only the newest revision's tombstones are in its way") {
   HistorySizes history{Revision{2}};
   history.add(Revision{3}, 99);
-  const SizeDecision decision = decide_for_quota({100, 101, 5}, history);
+  const MeasuredHistory compacted{history, history, false, Revision{2}};
+  const SizeDecision decision = decide_by_size({.quota = {100, 101, 5}}, compacted);
   CHECK(decision.admits_one);
   CHECK_FALSE(decision.compact_at);
   CHECK_FALSE(decision.is_mostly_live);
-  CHECK_FALSE(decide_for_quota({100, 101, 0}, history).admits_one);
-
-  history.add(Revision{2}, 1);
+  CHECK_FALSE(decide_by_size({.quota = {100, 101, 0}}, compacted).admits_one);
   CHECK(decide_for_quota({100, 101, 5}, history).compact_at == Revision{2});
 }
 
@@ -253,7 +252,7 @@ TEST_CASE("the walk tells how much memory a compaction frees") {
   }
 }
 
-TEST_CASE("a large delete stays undoable until it exceeds the memory and a write follows") {
+TEST_CASE("a large delete stays undoable until a later write needs its space") {
   mvcc::KeyIndex index;
   const auto key = [](std::int64_t number) { return std::to_string(number); };
   for (std::int64_t row = 1; row <= 1000; ++row) index.put(key(row), Revision{2}, RowNumber{row});
@@ -267,6 +266,11 @@ TEST_CASE("a large delete stays undoable until it exceeds the memory and a write
     return decide_by_size({.memory = {used + free_bytes, used}}, history).compact_at;
   };
   CHECK_FALSE(compaction_with(-1000));
+  // In the file, the tombstones take as much as these values.
+  const auto in_file =
+      measured_by(walk_all(index, Revision{-1}, SIZE_MAX), [](auto) { return 0U; });
+  const std::int64_t bytes = in_file.in_file.bytes();
+  CHECK_FALSE(decide_by_size({.quota = {bytes + 1000, bytes}}, in_file).compact_at);
   index.put("later", Revision{4}, RowNumber{2001});
   CHECK_FALSE(compaction_with(1000));
   CHECK(compaction_with(-1000) == Revision{4});

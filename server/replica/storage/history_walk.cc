@@ -44,15 +44,14 @@ bool HistoryWalk::advance(const mvcc::KeyIndex& index) {
 }
 
 // A put is obsolete from the key's next change on. A compaction at a tombstone's own revision keeps
-// the tombstone. The memory of a deleted put counts with its tombstone. Otherwise the rule would
-// compact at the revision of a large delete, which ends its `undo`, but frees none of its keys.
+// the tombstone.
 void HistoryWalk::add_key(std::string_view key, const mvcc::KeyChanges& changes) {
   std::optional<Revision> next_change = std::exchange(seen_of_key_, std::nullopt);
   const Revision from = next_change ? next_change->prev() : newest_;
   bool is_next_tombstone = false;
   --work_left_;
   changes.for_newest(from, compacted_, [&](const mvcc::KeyChanges::Change& change) {
-    if (work_left_ <= 0 && next_change && change.main() != *next_change) {
+    if (work_left_ <= 0 && next_change && !is_next_tombstone && change.main() != *next_change) {
       seen_of_key_ = next_change;
       return false;
     }
@@ -63,11 +62,10 @@ void HistoryWalk::add_key(std::string_view key, const mvcc::KeyChanges& changes)
     if (!is_in_sample(change.row())) return true;
     Revision dropped_at = later.value_or(newest_.next());
     if (change.is_tombstone()) dropped_at = std::min(dropped_at, change.main().next());
-    std::size_t index_bytes = later ? 0 : entry_bytes(key, previous_key_);
-    if (!is_deleted) index_bytes += sizeof change;
-    if (change.is_tombstone()) index_bytes += sizeof change;
+    const std::size_t index_bytes = sizeof change + (later ? 0 : entry_bytes(key, previous_key_));
     sample_.push_back({change.row(), dropped_at, static_cast<std::uint32_t>(key.size()),
-                       static_cast<std::uint32_t>(index_bytes), !change.is_tombstone()});
+                       static_cast<std::uint32_t>(index_bytes), !change.is_tombstone(),
+                       is_deleted});
     return true;
   });
 }
@@ -96,7 +94,7 @@ Result<MeasuredHistory> HistoryWalk::measure(const ReadValueSizes& read, std::in
   const auto value_sizes = read(puts);
   if (!value_sizes) return value_sizes.error();
 
-  MeasuredHistory history{HistorySizes{newest_}, HistorySizes{newest_}, halvings_ > 0};
+  MeasuredHistory history{HistorySizes{newest_}, HistorySizes{newest_}, halvings_ > 0, compacted_};
   if (sample_.empty()) return history;
   const std::int64_t weight = std::int64_t{1} << halvings_;
   // A rare large value that is in the sample by chance must not pass for most of the history.
@@ -112,9 +110,11 @@ Result<MeasuredHistory> HistoryWalk::measure(const ReadValueSizes& read, std::in
     const auto value_bytes =
         std::min<std::uint64_t>(each.has_value ? *value_size++ : 0, value_bytes_max);
     const auto bytes = static_cast<std::int64_t>(pages.add_row(each.key_bytes + value_bytes));
-    if (bytes > 0) history.in_file.add(each.dropped_at, weight * bytes);
-    if (each.index_bytes == 0) continue;
-    history.in_memory.add(each.dropped_at, weight * each.index_bytes + time_share);
+    // A deleted value counts together with its tombstone. Otherwise the rule would take the
+    // tombstones of a large delete for recent history, and drop the values that `undo` needs.
+    const Revision at = each.is_deleted ? each.dropped_at.next() : each.dropped_at;
+    if (bytes > 0) history.in_file.add(at, weight * bytes);
+    history.in_memory.add(at, weight * each.index_bytes + time_share);
   }
   return history;
 }

@@ -58,9 +58,9 @@ std::optional<Revision> cut_for(const StoreUse& store, Limit limit,
   const bool keeps_recent = history.bytes() - cut.freed_bytes > history.bytes() / 4;
   if (!keeps_recent && before.freed_bytes >= least) return before.at;
   if (!keeps_recent && !store.is_pressing(limit)) return {};
-  // Before a write may exceed the quota for the newest tombstones, all other history must be gone.
-  const bool has_other = limit == Limit::quota && before.freed_bytes > 0;
-  return cut.at > history.newest() && has_other ? before.at : cut.at;
+  // The newest revision's tombstones must stay, and keep their keys in memory. The values can go.
+  const bool frees_values = limit != Limit::memory && measured.compacted < history.newest();
+  return frees_values ? std::min(cut.at, history.newest()) : cut.at;
 }
 
 }  // namespace

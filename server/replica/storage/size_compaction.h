@@ -94,6 +94,7 @@ struct MeasuredHistory {
   HistorySizes in_file;
   HistorySizes in_memory;
   bool is_sampled = false;  // so the sizes are estimates
+  Revision compacted{};
 };
 
 struct SizeDecision {

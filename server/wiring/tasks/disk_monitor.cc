@@ -45,10 +45,13 @@ struct DiskMonitor::Space {
   std::int64_t backend_limit = replica::LimitUse::kUnlimited;
 };
 
-DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) const {
+DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
   const datadir::Layout place = data_layout(runtime_.config.member);
-  const auto returning_bytes = static_cast<std::uint64_t>(
-      backend::unused_bytes(size) + backend::BackendCopy::file_bytes_for(place.backend.string()));
+  // After the end of a copy, the file system needs a moment to free the file that is left over.
+  const std::int64_t copy_bytes = backend::BackendCopy::file_bytes_for(place.backend.string());
+  const std::int64_t earlier_copy_bytes = std::exchange(last_copy_bytes_, copy_bytes);
+  const auto returning_bytes = static_cast<std::uint64_t>(backend::unused_bytes(size) +
+                                                          std::max(copy_bytes, earlier_copy_bytes));
   Space space;
   // Each may be a mount point. This use also lets an idle server notice that its files are gone.
   for (const auto& directory : {place.member, place.wal}) {

@@ -26,7 +26,7 @@ class DiskMonitor {
  private:
   struct Space;
 
-  [[nodiscard]] Space measure(const replica::BackendSize& size) const;  // Thread: any.
+  [[nodiscard]] Space measure(const replica::BackendSize& size);  // Thread: one at a time.
   void note_move(bool has_moved);
   void measured(const Space& space);
 
@@ -35,6 +35,7 @@ class DiskMonitor {
   replica::Replica& replica_;
   LeaderStepDown& step_down_;
   std::int64_t last_backend_limit_ = replica::LimitUse::kUnlimited;
+  std::int64_t last_copy_bytes_ = 0;  // belongs to measure()
   bool is_full_ = false;
   bool is_measuring_ = false;
   WorkerThread worker_{"disks"};

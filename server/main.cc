@@ -70,9 +70,7 @@ quorate::config::Surroundings surroundings(int argc, char** argv) {
 // A repair discards the files, so one reading of them is not enough.
 std::unique_ptr<quorate::Server> open_server(const quorate::config::Loaded& loaded,
                                              const quorate::Clock& clock) {
-  const auto open = [&] {
-    return std::make_unique<quorate::Server>(loaded.config, clock, loaded.log, *loaded.sink);
-  };
+  const auto open = [&] { return std::make_unique<quorate::Server>(loaded, clock); };
   try {
     return open();
   } catch (const quorate::datadir::CorruptionError& corruption) {

@@ -65,7 +65,7 @@ void set_constant_metrics(const config::Config& config, const wal::Identity& ide
 
 // Thread: main.
 struct Server::Parts {
-  Parts(const config::Config& config, const Clock& clock, Log log, const OutputSink& sink);
+  Parts(const config::Loaded& loaded, const Clock& clock);
   ~Parts();
 
   void start();
@@ -82,6 +82,7 @@ struct Server::Parts {
 
   // Each part is built from those before it, and destroyed before them.
   const OutputSink& log_sink;
+  const bool allows_plain_lines;
   Runtime runtime;
   Auditing auditing{runtime};
   std::optional<StartExtension> start_extension{std::in_place};  // until it serves or stops
@@ -107,12 +108,13 @@ struct Server::Parts {
   bool is_hurried = false;  // by stop_now(); the member then saves nothing for its next start
 };
 
-Server::Parts::Parts(const config::Config& config, const Clock& clock, Log log,
-                     const OutputSink& sink)
-    : log_sink{sink}, runtime{config, clock, std::move(log)} {
+Server::Parts::Parts(const config::Loaded& loaded, const Clock& clock)
+    : log_sink{*loaded.sink},
+      allows_plain_lines{loaded.allows_plain_lines},
+      runtime{loaded.config, clock, loaded.log} {
   auditing.start(cluster.replica().node().last_index());
   cluster.replica().proposer().set_listener(auditing.own_changes());
-  set_constant_metrics(config, storage.data().identity, runtime.metrics.server);
+  set_constant_metrics(loaded.config, storage.data().identity, runtime.metrics.server);
   runtime.loop.at_turn_end([this] { cluster.end_turn(); });
   listeners.flush_at_turn_end();
 }
@@ -176,7 +178,7 @@ void Server::Parts::start() {
 
 void Server::Parts::serve_clients() {
   frontend.serve_clients();
-  if (::isatty(STDERR_FILENO) == 1) {
+  if (allows_plain_lines && ::isatty(STDERR_FILENO) == 1) {
     log_sink.tell(ready_text(runtime.config, cluster.replica().access().is_on()));
   }
 }
@@ -282,8 +284,8 @@ void Server::Parts::end() {
   listeners.clients.drain();
 }
 
-Server::Server(const config::Config& config, const Clock& clock, Log log, const OutputSink& sink)
-    : parts_{std::make_unique<Parts>(config, clock, std::move(log), sink)} {}
+Server::Server(const config::Loaded& loaded, const Clock& clock)
+    : parts_{std::make_unique<Parts>(loaded, clock)} {}
 
 Server::~Server() = default;
 

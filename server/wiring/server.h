@@ -4,9 +4,7 @@
 #include <memory>
 
 #include "common/clock.h"
-#include "common/log/log.h"
-#include "common/log/log_sink.h"
-#include "server/config/config.h"
+#include "server/config/load/load.h"
 
 namespace quorate {
 
@@ -14,9 +12,8 @@ namespace quorate {
 class Server {
  public:
   // Binds the addresses, then opens the data directory. Throws std::runtime_error with a message
-  // if an address or the directory cannot be used; nothing was changed then. `log` writes to
-  // `sink`.
-  Server(const config::Config& config, const Clock& clock, Log log, const OutputSink& sink);
+  // if an address or the directory cannot be used; nothing was changed then.
+  Server(const config::Loaded& loaded, const Clock& clock);
   ~Server();
 
   // Serves until a signal asks it to end (requests_to_end()), and returns that signal. Throws

@@ -1,5 +1,6 @@
 #include "server/config/load/load.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <thread>
 
@@ -69,12 +70,24 @@ Config defaults() {
   return config;
 }
 
+// A terminal does not prove a person: etcd's own tests read the JSON log from one.
+bool allows_plain_lines(const LogConfig& log, const FlagSet& flags, const Surroundings& around) {
+  if (!around.args.empty() && program_name(around.args[0]) == "etcd") return false;
+  const bool asks_for_json =
+      log.format == LogFormat::json && (flags.is_set("log-format") || flags.is_set("logger"));
+  return !asks_for_json || std::ranges::none_of(log.outputs, [](const std::string& output) {
+    return output == "default" || output == "stderr" || output == "stdout" ||
+           output == "/dev/stderr" || output == "/dev/stdout";
+  });
+}
+
 // Switches to the configured log. Returns the warnings that it has logged.
 std::vector<ValueWarning> switch_log(Loaded& to, const FlagSet& flags, const Surroundings& around) {
   flags.check_spellings();
   auto warnings = review_values(flags, to.config, value_of(around.environment, "HOME"));
   check_logging(to.config.log);
   open_log(to, to.config.log);
+  to.allows_plain_lines = allows_plain_lines(to.config.log, flags, around);
   if (to.config.log.enable_rotation && to.config.log.rotation.is_compressed) {
     to.log.warn("rotated log files stay uncompressed: this server does not compress them");
   }

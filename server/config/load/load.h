@@ -41,6 +41,7 @@ struct Loaded {
   Config config;
   std::shared_ptr<OutputSink> sink;  // shared with every copy of the log
   Log log;                           // with the level, form and outputs that were asked for
+  bool allows_plain_lines = false;   // on a terminal, beside the log
 };
 
 // Works in etcd's order: reads the flags, then the configuration file or else the environment,

@@ -1,5 +1,6 @@
 """On a terminal, a start and a restore end with plain lines, whose commands work as printed."""
 
+import json
 import os
 import re
 import subprocess
@@ -42,11 +43,25 @@ class TerminalTest(MemberCase):
         with open(self.path("password"), "w", encoding="ascii") as file:
             file.write("secret")
         member, = form([self.member("a", "--enable-console=false", "--log-outputs=log.json",
-                                    "--root-password-file=password")])
+                                    "--log-format=json", "--root-password-file=password")])
         log, lines = self.ready_lines(*self.command_of(member),
                                       PATH=f"{os.path.dirname(os.path.abspath(CTL))}:/usr/bin")
         self.assertEqual((log, lines.get("console"), lines["try"]),
                          ("", None, f"quoratectl --endpoints {member.url} --user root status"))
+
+    def test_the_name_etcd_and_a_request_for_json_get_only_log_lines(self):
+        member, = form([self.member("a")])
+        program, *flags = self.command_of(member)
+        os.symlink(program, self.path("etcd"))
+        for words, variables in (([self.path("etcd")], {}), ([program, "etcd"], {}),
+                                 ([program, "--log-format=json"], {}),
+                                 ([program, "--logger=zap"], {}),
+                                 ([program], {"ETCD_LOG_FORMAT": "json"})):
+            terminal = self.on_terminal(*words, *flags, **variables)
+            wait_for("the start ends", lambda: "ready to serve client requests" in terminal.text())
+            terminal.process.terminate()
+            for line in terminal.finish().splitlines():
+                json.loads(line)
 
     def test_a_file_gets_only_log_lines(self):
         member = self.single()

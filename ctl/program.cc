@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <iostream>
 #include <optional>
-#include <ostream>
 #include <span>
 #include <unistd.h>
 
@@ -12,6 +12,7 @@
 #include "ctl/shell/completion.h"
 #include "ctl/shell/help.h"
 #include "ctl/shell/invocation.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/shell/newcomer.h"
 #include "ctl/shell/paths.h"
@@ -21,6 +22,8 @@
 
 namespace quorate::ctl {
 namespace {
+
+constexpr const char* kLateFlagText = " follows --, so it is not a flag. Put it before --";
 
 int report(const Failure& failure, std::ostream& err) {
   if (!failure.text.empty()) err << "Error: " << failure.text << '\n';
@@ -102,8 +105,26 @@ Outcome<> check_conditions(const Command& command, const std::vector<std::string
     if (!flag || flag->was_given || std::ranges::count(data, word) > 0) continue;
     return bad_args(name +
                     (std::ranges::count(args, word) > 0
-                         ? " follows --, so it is not a flag. Put it before --"
+                         ? kLateFlagText
                          : " is taken for the value of the flag before it. Give that value"));
+  }
+  return {};
+}
+
+// After --, a flag is an argument: `put -- k -5 --context prod` would write to the default cluster.
+// Scripts for etcdctl may have its flags there, so those get only a warning.
+Outcome<> check_late_flags(const Command& command, const cli::ParsedWords& parsed,
+                           std::ostream& err) {
+  const std::vector<std::string>& args = parsed.positionals;
+  const bool runs_command = command.name() == "lock" || command.name() == "watch";
+  const bool is_key_and_value = command.name() == "put" && args.size() == 2;
+  if (!parsed.separator || runs_command || is_key_and_value) return {};
+  // The first argument is a key or a name, whatever it looks like.
+  for (std::size_t i = std::max<std::size_t>(*parsed.separator, 1); i < args.size(); ++i) {
+    const std::string name = args[i].substr(0, args[i].find('='));
+    if (!name.starts_with('-') || !command.find_flag(name)) continue;
+    if (name == "--context") return bad_args(name + kLateFlagText);
+    err << "Warning: " << name << kLateFlagText << ".\n";
   }
   return {};
 }
@@ -176,6 +197,11 @@ int run_program(const std::string& program, std::vector<std::string> words,
   if (const auto checked = check_conditions(command, found->rest, parsed->positionals); !checked) {
     return report(checked.error(), err);
   }
+  if (const auto checked = check_late_flags(command, *parsed, err); !checked) {
+    return report(checked.error(), err);
+  }
+  mute_notes_for_format(command, err);
+  if (are_notes_muted(err)) mute_notes(std::cerr);  // a snapshot's download shows its bar there
   if (const auto settled = settle_paths(command, parsed->positionals, invocation); !settled) {
     return report(settled.error(), err);
   }

@@ -3,7 +3,12 @@
 #include <algorithm>
 #include <cctype>
 #include <ostream>
-#include <unistd.h>
+
+#include "common/json/reader.h"
+#include "common/text/clean_path.h"
+#include "common/text/url_escape.h"
+#include "ctl/shell/io/hint.h"
+#include "ctl/v3/client/http_get.h"
 
 namespace quorate::ctl::browse {
 
@@ -22,6 +27,30 @@ bool is_neighbour(const std::string& prefix, const std::string& key) {
          key.size() > prefix.size() && key[prefix.size()] != '/' && is_text(prefix);
 }
 
+bool has_v2_keys(v3::Context& context, v3::Client& client, const std::string& path) {
+  // Of v3's users, v2 knows only root. Another user's probe would be a denial in the audit log.
+  const v3::GlobalFlags& flags = context.flags();
+  const std::string user = flags.user.substr(0, flags.user.find(':'));
+  if (!flags.auth_jwt_token.empty() || (!user.empty() && user != "root")) return false;
+  const v3::ClientConfig& config = client.config();
+  const std::string endpoint = v3::connected_endpoint(client);
+  http::Headers headers;
+  if (auto login = config.login.basic_authorization(endpoint)) {
+    headers.push_back({"Authorization", std::move(*login)});
+  }
+  const std::string target =
+      "/v2/keys" + url_escape(clean_path(path, TrailingSlash::dropped), kPlainInPath);
+  Result<http::Response> page = Error{};
+  client::Round round{context.loop(), flags.command_timeout};
+  v3::ask_page(
+      round, config, endpoint, target,
+      [&](Result<http::Response> result) { page = std::move(result); }, {}, std::move(headers));
+  round.wait();
+  if (!page) return page.error().code == Code::resource_exhausted;  // a very large directory
+  const auto body = json::Value::parse(page->body);
+  return body["node"]["value"].exists() || !body["node"]["nodes"].elements().empty();
+}
+
 void Run::warn_of_neighbour(const std::string& prefix, const std::string& key) const {
   context.err() << "Warning: the prefix " << style.key(prefix) << " also covers keys such as "
                 << style.key(key) << ". For the folder alone, use " << style.key(prefix + '/')
@@ -29,7 +58,7 @@ void Run::warn_of_neighbour(const std::string& prefix, const std::string& key) c
 }
 
 void Run::hint(const std::string& text) const {
-  if (is_terminal(STDERR_FILENO)) context.err() << text << '\n';
+  if (wants_notes(context.err())) context.err() << text << '\n';
 }
 
 void Run::warn_of_compaction() const {
@@ -45,10 +74,6 @@ Result<std::int64_t> Run::readable_revision(const v3::TimeFlag& flag, std::int64
                                             const std::string& prefix) const {
   const auto named = revision(flag, otherwise);
   return named ? store.readable_revision(*named, prefix) : named;
-}
-
-std::ostream& Run::progress_stream() const {
-  return style.is_json && is_terminal(STDOUT_FILENO) ? nowhere : context.err();
 }
 
 BrowseCommand::BrowseCommand(About about) : v3::ClientCommand{std::move(about)} {}
@@ -79,8 +104,7 @@ Outcome<> BrowseCommand::run(v3::Context& context, const std::vector<std::string
     if (Outcome<> read = flag->read_clock(**client, store.deadline()); !read) return read;
   }
   if (Outcome<> checked = check_usage(args); !checked) return checked;
-  std::ostream nowhere{nullptr};
-  const Status done = browse({context, store, *style, root().name(), nowhere}, args);
+  const Status done = browse({context, store, *style, root().name()}, args);
   if (!done) return Failure{kExitError, done.error().message};
   return {};
 }

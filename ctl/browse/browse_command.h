@@ -20,15 +20,17 @@ Outcome<std::unique_ptr<v3::Client>> connect_for_pages(
 // "apple/port". Requires: the key begins with the prefix.
 [[nodiscard]] bool is_neighbour(const std::string& prefix, const std::string& key);
 
+// True if `ls PATH` of v2 would list something. False also if v2 is off or does not tell.
+[[nodiscard]] bool has_v2_keys(v3::Context& context, v3::Client& client, const std::string& path);
+
 // All that one run of a command works with.
 struct Run {
   v3::Context& context;
   Store& store;
   Style style;
   std::string program;
-  std::ostream& nowhere;  // drops what it gets
 
-  // Prints a line on standard error if that is a terminal.
+  // Prints a line on standard error if that wants notes.
   void hint(const std::string& text) const;
   // Says on standard error that a list of changes is not complete.
   void warn_of_compaction() const;
@@ -42,8 +44,6 @@ struct Run {
   // The same, checked as by Store::readable_revision().
   Result<std::int64_t> readable_revision(const v3::TimeFlag& flag, std::int64_t otherwise,
                                          const std::string& prefix) const;
-  // For a ProgressLine. It prints nothing if it would erase a line of JSON on the terminal.
-  [[nodiscard]] std::ostream& progress_stream() const;
 };
 
 class BrowseCommand : public v3::ClientCommand {

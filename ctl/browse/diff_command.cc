@@ -198,7 +198,7 @@ class Diff final : public BrowseCommand {
     View view{run.store, *to};
     Cursor after{view, scope};
     DiffPrinter printer{run, is_keys_only_ ? Values::hidden : Values::shown, *decoder_};
-    ProgressLine progress{run.progress_stream()};
+    ProgressLine progress{run.context.err()};
     const auto keys = compare(before, after, progress, [&](const Difference& difference) {
       progress.clear();
       printer.print(difference);

@@ -12,6 +12,7 @@
 #include "ctl/browse/text/line_diff.h"
 #include "ctl/browse/text/object_change.h"
 #include "ctl/offline/past_keys.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/v3/output/decoding.h"
 
 namespace quorate::ctl::browse {
@@ -251,7 +252,7 @@ class History final : public BrowseCommand {
     if (style->is_json) return {};
     if (end == HistoryEnd::compacted)
       say("Any older changes were compacted before the first backup.\n");
-    if (!is_terminal(STDERR_FILENO)) return {};
+    if (!wants_notes(context.err())) return {};
     if (end == HistoryEnd::more) say(std::string{kMoreHint} + '\n');
     if (found->changes.empty()) say("The backups have no change of " + go_quoted(key) + ".\n");
     say(fmt::format("The backups end with revision {}.\n", found->last_revision));

@@ -6,16 +6,12 @@
 
 #include <fmt/format.h>
 
-#include "common/json/reader.h"
-#include "common/text/clean_path.h"
 #include "common/text/go_text.h"
 #include "common/text/shell_word.h"
-#include "common/text/url_escape.h"
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
 #include "ctl/browse/tree_drawing.h"
 #include "ctl/shell/text/text.h"
-#include "ctl/v3/client/http_get.h"
 #include "ctl/v3/client/readable_range.h"
 
 namespace quorate::ctl::browse {
@@ -133,31 +129,6 @@ Status print_walk(View& view, const Selection& selection, Content content, Entry
   }
 }
 
-// True if `ls PATH` of v2 would list something. False also if v2 is off or does not tell.
-bool has_v2_keys(const Run& run, const std::string& path) {
-  // Of v3's users, v2 knows only root. Another user's probe would be a denial in the audit log.
-  const v3::GlobalFlags& flags = run.context.flags();
-  const std::string user = flags.user.substr(0, flags.user.find(':'));
-  if (!flags.auth_jwt_token.empty() || (!user.empty() && user != "root")) return false;
-  const v3::ClientConfig& config = run.store.client().config();
-  const std::string endpoint = v3::connected_endpoint(run.store.client());
-  http::Headers headers;
-  if (auto login = config.login.basic_authorization(endpoint)) {
-    headers.push_back({"Authorization", std::move(*login)});
-  }
-  const std::string target =
-      "/v2/keys" + url_escape(clean_path(path, TrailingSlash::dropped), kPlainInPath);
-  Result<http::Response> page = Error{};
-  client::Round round{run.context.loop(), flags.command_timeout};
-  v3::ask_page(
-      round, config, endpoint, target,
-      [&](Result<http::Response> result) { page = std::move(result); }, {}, std::move(headers));
-  round.wait();
-  if (!page) return page.error().code == Code::resource_exhausted;  // a very large directory
-  const auto body = json::Value::parse(page->body);
-  return body["node"]["value"].exists() || !body["node"]["nodes"].elements().empty();
-}
-
 class ListCommand : public BrowseCommand {
  public:
   explicit ListCommand(About about) : BrowseCommand{std::move(about)} {
@@ -204,7 +175,7 @@ class ListCommand : public BrowseCommand {
     if (!listed) return listed;
     // A script for etcdctl 3.3 expects v2, and must not take its tree for empty.
     const bool may_mean_v2 = printer.is_empty() && *revision == 0 && !has_wildcard(typed);
-    if (may_mean_v2 && has_v2_keys(run, typed)) {
+    if (may_mean_v2 && has_v2_keys(run.context, run.store.client(), typed)) {
       return Error{Code::not_found,
                    fmt::format("only the v2 API has keys at {}. Set ETCDCTL_API=2, or run: {}",
                                go_quoted(typed.empty() ? "/" : typed),

@@ -43,7 +43,7 @@ class Undoing {
         words_{run.style.is_json ? run.context.err() : run.context.out()},
         has_words_{!run.style.is_json || !(options_.is_dry_run || options_.is_confirmed)},
         json_{"steps", run.context.out()},
-        progress_{run.progress_stream()},
+        progress_{run.context.err()},
         plan_{temp_directory(run.context.invocation().variable("TMPDIR"))} {}
 
   Status undo(const Scope& scope) {

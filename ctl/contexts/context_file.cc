@@ -3,16 +3,20 @@
 #include <algorithm>
 #include <cctype>
 #include <cerrno>
+#include <cstdio>
 #include <fcntl.h>
 #include <optional>
+#include <pwd.h>
 #include <set>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "common/cli/command.h"
+#include "common/fs/change_owner.h"
 #include "common/fs/descriptor.h"
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
@@ -87,9 +91,49 @@ std::string unknown_setting(const std::string& key) {
   return fmt::format("unknown setting {}. The settings are {}", key, fmt::join(names, ", "));
 }
 
+// Text that is copied from a web page has no-break spaces. They stay only within a quoted value.
+std::string with_plain_spaces(std::string line) {
+  for (std::size_t at = 0; at < line.size(); ++at) {
+    for (const std::string_view space : {"\u00a0", "\u2007", "\u202f"}) {
+      if (line.compare(at, space.size(), space) == 0) line.replace(at, space.size(), " ");
+    }
+    if (line[at] != '"' && line[at] != '\'') continue;
+    std::string_view rest = std::string_view{line}.substr(at);
+    if (take_value(rest)) at = line.size() - rest.size() - 1;
+  }
+  return line;
+}
+
+// A systemd service has no HOME. A static program cannot use getpwuid(), which loads libraries.
+std::string home_directory(const Invocation& invocation) {
+  const auto is_home = [](const std::string& variable) { return variable.starts_with("HOME="); };
+  if (std::ranges::any_of(invocation.variables, is_home)) return invocation.variable("HOME");
+  std::FILE* const users = std::fopen("/etc/passwd", "re");
+  if (users == nullptr) return {};
+  const ::passwd* user = ::fgetpwent(users);
+  while (user != nullptr && user->pw_uid != ::geteuid()) user = ::fgetpwent(users);
+  std::string home = user != nullptr && user->pw_dir != nullptr ? user->pw_dir : "";
+  (void)std::fclose(users);
+  // A service's home may be barred to it, and the built-in context must still work.
+  return ::access(home.c_str(), X_OK) == 0 ? home : "";
+}
+
+// Under `sudo -E`, root creates files in another user's home. That user must be able to use them.
+void give_to_owner_of_parent(const std::filesystem::path& path) {
+  if (::geteuid() != 0) return;
+  const Descriptor parent = Descriptor::open(path.parent_path(), O_RDONLY);
+  struct stat owner {};
+  if (!parent.is_open() || ::fstat(parent.get(), &owner) != 0 || owner.st_uid == 0) return;
+  change_owner(parent.get(), path.filename().c_str(), owner.st_uid, owner.st_gid);
+}
+
 // Mode 0700, as the XDG Base Directory Specification asks. Sets errno on a failure.
 bool make_directories(const std::filesystem::path& path) {
-  const auto make = [&] { return ::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST; };
+  const auto make = [&] {
+    if (::mkdir(path.c_str(), 0700) != 0) return errno == EEXIST;
+    give_to_owner_of_parent(path);
+    return true;
+  };
   return make() || (errno == ENOENT && make_directories(path.parent_path()) && make());
 }
 
@@ -104,7 +148,7 @@ Outcome<> check_name(const std::string& name) {
 }
 
 // By the XDG Base Directory Specification, an empty or relative variable counts as unset.
-ContextFile::ContextFile(const Invocation& invocation) : home_dir_{invocation.variable("HOME")} {
+ContextFile::ContextFile(const Invocation& invocation) : home_dir_{home_directory(invocation)} {
   path_ = invocation.variable("XDG_CONFIG_HOME");
   if (!path_.is_absolute()) path_ = std::filesystem::path{home_dir_} / ".config";
   path_ = path_.is_absolute() ? path_ / "quorate/contexts.ini" : std::filesystem::path{};
@@ -134,10 +178,12 @@ Outcome<> ContextFile::change(const Invocation& invocation,
   if (auto edited = edit(file); !edited) return edited;
   std::string text;
   for (const Line& line : file.lines_) text += line.text + file.line_end_;
+  const bool is_new = ::access(file.path_.c_str(), F_OK) != 0;
   auto part = PartFile::create(file.path());
   Status written = part ? part->append(text) : Status{part.error()};
   if (written) written = part->finish();
   if (!written) return Failure{kExitError, written.error().message};
+  if (is_new) give_to_owner_of_parent(file.path_);
   return {};
 }
 
@@ -156,13 +202,14 @@ Outcome<> ContextFile::load() {
   if (text->find("\r\n") != kNone) line_end_ = "\r\n";
   std::string context;
   for (std::size_t at = 0; at < text->size();) {
-    const std::size_t end = std::min(text->find('\n', at), text->size());
+    const std::size_t end = std::min(text->find_first_of("\r\n", at), text->size());
     std::string line = text->substr(at, end - at);
-    if (line.ends_with('\r')) line.pop_back();
     if (const auto added = add_line(std::move(line), context); !added) {
       return failure_at(lines_.size(), added.error().text);
     }
-    at = end + 1;
+    // A CR ends a line too. CR CR LF, in a file that was converted twice, is one line end.
+    const std::size_t next = text->find_first_not_of('\r', end);
+    at = (next != kNone && (*text)[next] == '\n' ? next : end) + 1;
   }
   return {};
 }
@@ -170,7 +217,8 @@ Outcome<> ContextFile::load() {
 // `context` is the name in the last heading.
 Outcome<> ContextFile::add_line(std::string text, std::string& context) {
   Line line{.text = std::move(text)};
-  std::string_view rest = trimmed(line.text);
+  const std::string plain = with_plain_spaces(line.text);
+  std::string_view rest = trimmed(plain);
   const auto close = rest.find(']');
   const auto equals = rest.find('=');
   if (is_comment_or_blank(rest)) {

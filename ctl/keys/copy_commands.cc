@@ -57,7 +57,7 @@ class Copying {
         options_{options},
         words_{options.is_move ? kMoveWords : kCopyWords},
         json_{"keys", run.context.out()},
-        progress_{run.progress_stream()} {}
+        progress_{run.context.err()} {}
 
   Status run() { return options_.is_dry_run ? preview() : write(); }
 

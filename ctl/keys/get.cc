@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "common/text/go_text.h"
 #include "common/text/shell_word.h"
 #include "ctl/browse/browse_command.h"
 #include "ctl/keys/commands.h"
@@ -178,7 +179,8 @@ class Get final : public v3::ClientCommand {
   static Result<pb::RangeResponse> stream(v3::Client& client, const pb::RangeRequest& request,
                                           v3::Deadline deadline);
   static Outcome<> print_count(v3::Context& context, const pb::RangeResponse& response);
-  void hint_at_prefix(v3::Context& context, v3::Client& client, pb::RangeRequest request);
+  void hint_at_v2(v3::Context& context, v3::Client& client, const pb::RangeRequest& request);
+  bool hint_at_prefix(v3::Context& context, v3::Client& client, pb::RangeRequest request);
 
   v3::GetFlags get_;
   bool is_pattern_ = false;
@@ -213,8 +215,12 @@ Outcome<> Get::choose_values(v3::Printer& printer) const {
 
 Outcome<bool> Get::print_range(v3::Context& context, v3::Client& client,
                                const pb::RangeRequest& request, v3::Decoder& decoder) {
-  const auto response = get_.stream ? stream(client, request, context.deadline())
-                                    : client.call(rpc::kRange, request, context.deadline());
+  // RangeStream refuses a sort order, also one that the user has only implied.
+  const bool has_implied_order =
+      get_.order.empty() && request.sort_order() != pb::RangeRequest::NONE;
+  const auto response = get_.stream && !has_implied_order
+                            ? stream(client, request, context.deadline())
+                            : client.call(rpc::kRange, request, context.deadline());
   if (!response) return Failure{kExitError, v3::error_text(response.error())};
   if (is_raw_) {
     const auto printed = v3::print_raw(*response, request.key(), context.out());
@@ -222,9 +228,10 @@ Outcome<bool> Get::print_range(v3::Context& context, v3::Client& client,
   }
   v3::Printer& printer = context.printer();
   if (const auto chosen = choose_values(printer); !chosen) return chosen.error();
-  const bool is_miss = response->count() == 0 && request.range_end().empty() && !get_.count_only;
-  if (is_miss && printer.format() == v3::OutputFormat::simple && wants_hints()) {
-    hint_at_prefix(context, client, request);
+  if (response->count() == 0 && wants_hints(context.err())) {
+    const bool is_one_key = request.range_end().empty();
+    const bool has_hinted = is_one_key && hint_at_prefix(context, client, request);
+    if (!has_hinted && (is_one_key || get_.prefix)) hint_at_v2(context, client, request);
   }
   const auto printed =
       get_.count_only ? print_count(context, *response) : decoder.print(*response, printer);
@@ -275,18 +282,27 @@ Outcome<> Get::print_count(v3::Context& context, const pb::RangeResponse& respon
   return {};
 }
 
-// For a key that does not exist, although other keys begin with it.
-void Get::hint_at_prefix(v3::Context& context, v3::Client& client, pb::RangeRequest request) {
+// For a key that does not exist, although other keys begin with it. False without a hint.
+bool Get::hint_at_prefix(v3::Context& context, v3::Client& client, pb::RangeRequest request) {
   request.set_range_end(v3::prefix_end(request.key()));
   request.set_count_only(true);
   const auto below =
       client.call(rpc::kRange, request, std::chrono::steady_clock::now() + std::chrono::seconds{1});
-  if (!below || below->count() == 0) return;
+  if (!below || below->count() == 0) return false;
   context.err() << fmt::format(
       "No key is named {0}, but {1} with it. Try:\n  {2} get --prefix {0}\n  {2} ls {0}\n",
       shell_word(request.key()),
       below->count() == 1 ? "one key begins" : fmt::format("{} keys begin", below->count()),
       root().name());
+  return true;
+}
+
+void Get::hint_at_v2(v3::Context& context, v3::Client& client, const pb::RangeRequest& request) {
+  const std::string path = request.range_end() == v3::kOpenRangeEnd ? "/" : request.key();
+  if (request.revision() != 0 || !browse::has_v2_keys(context, client, path)) return;
+  context.err() << fmt::format(
+      "Only the v2 API has keys at {}. Set ETCDCTL_API=2, or run: {} --v2 {} {}\n", go_quoted(path),
+      root().name(), get_.prefix ? "ls" : "get", shell_word(path));
 }
 
 // Merges the messages of a streamed response. Keys and values come in order, and the last message

@@ -17,13 +17,6 @@ namespace {
 
 constexpr std::size_t kSmallPageBytes = std::size_t{2} << 20;  // the next page may be larger
 
-// The bar would erase a line of output that is not complete yet.
-bool has_open_lines(v3::Context& context) {
-  const v3::OutputFormat format = context.printer().format();
-  return is_terminal(STDOUT_FILENO) &&
-         (format == v3::OutputFormat::json || format == v3::OutputFormat::protobuf);
-}
-
 }  // namespace
 
 Matches::Matches(v3::Context& context, v3::Client& client, const std::string& pattern,
@@ -35,7 +28,7 @@ Matches::Matches(v3::Context& context, v3::Client& client, const std::string& pa
       store_{client, context.flags().command_timeout},
       view_{store_, revision},
       walk_{view_, {pattern_, 0}, content},
-      line_{has_open_lines(context) ? nowhere_ : context.err()},
+      line_{context.err()},
       progress_{view_, pattern_.prefix(), line_} {
   walk_.observe([this] { progress_.count_key(); });
 }
@@ -147,7 +140,7 @@ void Matches::report_omissions() {
     return;
   }
   v3::warn_of_hidden_keys(store_.client(), pattern_.prefix(), store_.deadline(), context_.err());
-  if (folders_ == 0 || !wants_hints()) return;
+  if (folders_ == 0 || !wants_hints(context_.err())) return;
   context_.err() << fmt::format("The pattern also matches {}. For the keys in there, use {}\n",
                                 browse::counted(folders_, "folder"),
                                 shell_word(text_ + (text_.ends_with('/') ? "**" : "/**")));

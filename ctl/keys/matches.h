@@ -52,7 +52,6 @@ class Matches {
   browse::Store store_;
   browse::View view_;
   browse::Walk walk_;
-  std::ostream nowhere_{nullptr};
   ProgressLine line_;
   ReadProgress progress_;
   bool has_keys_ = false;

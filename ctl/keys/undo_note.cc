@@ -13,6 +13,7 @@
 
 #include "common/text/shell_word.h"
 #include "ctl/shell/environment.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/v3/output/terminal_text.h"
 
 namespace quorate::ctl::keys {
@@ -98,7 +99,7 @@ Connection connection_of(v3::Context& context, const cli::Command& root) {
 
 void note_undo(v3::Context& context, const cli::Command& root, const Deletion& deletion,
                const UndoSelection& selection) {
-  if (deletion.count < 2 || !is_terminal(STDERR_FILENO)) return;
+  if (deletion.count < 2 || !wants_notes(context.err())) return;
   const Connection connection = connection_of(context, root);
   // Not our bare name: the program of that name in PATH may be another one, or missing.
   std::string line =

@@ -3,6 +3,7 @@
 #include <ostream>
 
 #include "common/log/log_line.h"
+#include "ctl/shell/io/hint.h"
 
 namespace quorate::ctl::offline {
 namespace {
@@ -23,6 +24,7 @@ class ErrorLog final : public LogSink {
 }  // namespace
 
 Log make_error_log(std::ostream& err, LogLevel least) {
+  if (are_notes_muted(err) && least == LogLevel::info) least = LogLevel::warn;
   return {std::make_shared<ErrorLog>(err), least};
 }
 

@@ -20,6 +20,7 @@
 #include "ctl/offline/snapshot_source.h"
 #include "ctl/offline/wanted_state.h"
 #include "ctl/shell/invocation.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/interruption.h"
 #include "ctl/shell/io/transfer_progress.h"
 #include "server/backup/restore/archived_changes.h"
@@ -186,7 +187,7 @@ Outcome<> SnapshotRestore::run(Invocation& invocation, const std::vector<std::st
             "that has --backup-url with --backup-recipients");
   }
   if (done) print_result(invocation.out);
-  if (done && !is_dry_run_ && is_terminal(STDERR_FILENO)) print_next_step(args[0], invocation.err);
+  if (done && !is_dry_run_ && wants_notes(invocation.err)) print_next_step(args[0], invocation.err);
   return done;
 }
 

@@ -5,6 +5,7 @@
 #include "ctl/offline/snapshot_source.h"
 #include "ctl/offline/snapshot_status.h"
 #include "ctl/shell/invocation.h"
+#include "ctl/shell/io/hint.h"
 
 namespace quorate::ctl::offline {
 namespace {
@@ -39,7 +40,8 @@ class SnapshotStatusCommand final : public Command {
     const Status intact = source_.skips_hash_check ? Status{} : source->check_hash();
     if (!intact) return Failure{kExitError, intact.error().message};
     status->last_entry = source->last_entry();
-    if (status->last_entry) {  // scripts read the columns of the standard output
+    // Scripts read the columns of the standard output.
+    if (status->last_entry && !are_notes_muted(invocation.err)) {
       invocation.err << "The Raft log ends at term " << status->last_entry->term << ", index "
                      << status->last_entry->index << ".\n";
     }

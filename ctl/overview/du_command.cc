@@ -98,7 +98,7 @@ Outcome<> DuCommand::run(v3::Context& context, const std::vector<std::string>& a
   if (!usage) return usage.error();
   usage->entries.resize(std::min(usage->entries.size(), static_cast<std::size_t>(limit_)));
   context.out() << (output->is_json ? usage_json(*usage) : usage_text(*usage, output->style));
-  if (output->is_json || !wants_hints()) return {};
+  if (!wants_hints(context.err())) return {};
   if (!usage->has_history) context.err() << "etcd does not report the size of the history.\n";
   if (limit_ > 1 && usage->entries.size() == 1 && usage->entries[0].is_folder) {
     context.err() << fmt::format("All keys are in one folder; --depth={} expands it.\n",

@@ -8,6 +8,7 @@
 
 #include "common/json/writer.h"
 #include "common/text/go_text.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/interruption.h"
 #include "ctl/shell/io/part_file.h"
 #include "ctl/shell/io/stop_signals.h"
@@ -38,6 +39,7 @@ struct ExportPlan {
   Format format = Format::ndjson;
   bool skips_leased = false;
   OldFile old;
+  OldSettings old_settings;
 };
 
 struct ExportCounts {
@@ -45,6 +47,7 @@ struct ExportCounts {
   std::uint64_t keys = 0;
   std::uint64_t leased = 0;    // the keys with a lease, whether they were written or skipped
   std::string unportable_key;  // see EntryWriter
+  std::set<std::string> dropped_names;  // of the old settings that no key has replaced
 };
 
 // Reads the keys page by page, and writes each page to the file or to standard output.
@@ -78,6 +81,7 @@ class Exporter {
   std::uint64_t keys_in_range_ = 0;
   std::uint64_t keys_read_ = 0;
   std::uint64_t leased_ = 0;
+  std::set<std::string> dropped_names_ = plan_.old_settings.names;
 };
 
 Outcome<ExportCounts> Exporter::run() {
@@ -89,7 +93,8 @@ Outcome<ExportCounts> Exporter::run() {
                                        [this](const auto& page) { return take(page); });
   if (!revision) return revision.error();
   if (const auto written = write(writer_.ending()); !written) return written.error();
-  return ExportCounts{*revision, writer_.count(), leased_, writer_.unportable_key()};
+  return ExportCounts{*revision, writer_.count(), leased_, writer_.unportable_key(),
+                      dropped_names_};
 }
 
 Outcome<> Exporter::take(const pb::RangeResponse& page) {
@@ -103,6 +108,7 @@ Outcome<> Exporter::take(const pb::RangeResponse& page) {
     if (is_leased && plan_.skips_leased) continue;
     const auto ttl = is_leased ? seconds_left(kv.lease()) : Result<std::int64_t>{0};
     if (!ttl) return Failure{kExitError, v3::error_text(ttl.error())};
+    if (!dropped_names_.empty()) dropped_names_.erase(kv.key().substr(plan_.prefix.size()));
     if (plan_.format == Format::env && plan_.old.has_export_words) text += "export ";
     if (const Status held = writer_.append(kv.key(), kv.value(), *ttl, text); !held) {
       return Failure{kExitError,
@@ -175,6 +181,11 @@ Outcome<ExportCounts> export_to_file(v3::Context& context, v3::Client& client,
 Outcome<ExportCounts> export_in_format(v3::Context& context, v3::Client& client, ExportPlan& plan,
                                        const std::string& path, FileFormat chosen) {
   plan.format = chosen.format;
+  const bool has_other_data =
+      plan.old.content != OldFile::Content::none && plan.old.content != OldFile::Content::records;
+  if (is_settings(plan.format) && has_other_data && chosen.warning.empty()) {
+    plan.old_settings = read_old_settings(path, plan.format);
+  }
   auto counts = export_to_file(context, client, plan, path);
   std::error_code ignored;
   if (!counts && counts.error().after == kUnfitKeyAdvice && chosen.may_fall_back &&
@@ -200,6 +211,22 @@ std::string export_summary(const ExportPlan& plan, const ExportCounts& counts) {
     text += ": no key begins with " + go_quoted(plan.prefix);
   }
   return text + '\n';
+}
+
+void warn_of_dropped_settings(const std::string& path, const ExportPlan& plan,
+                              const ExportCounts& counts, std::ostream& err) {
+  static constexpr std::size_t kShownMax = 20;
+  if (plan.old_settings.has_unreadable_lines) {
+    err << "Warning: " << path << " had lines that could not be read as settings. They are gone.\n";
+  }
+  if (counts.dropped_names.empty()) return;
+  err << "Warning: export replaces the whole file, so " << path << " has lost the settings";
+  std::size_t shown = 0;
+  for (const std::string& name : counts.dropped_names) {
+    if (++shown > kShownMax) break;
+    err << ' ' << quoted_name(name);
+  }
+  err << (shown > kShownMax ? " and more.\n" : ".\n");
 }
 
 void warn_of_settings(const ExportPlan& plan, const ExportCounts& counts, std::ostream& err) {
@@ -295,6 +322,7 @@ Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args
   const auto by_flag = output_format_from_flag(format_);
   if (!by_flag) return by_flag.error();
   const bool is_piped = PartFile::is_standard_output(path);
+  if (is_piped && is_terminal(STDOUT_FILENO)) mute_notes(context.err());
   if (!is_piped) plan_.old = inspect_old_file(path);
   const auto chosen = choose_file_format(path, *by_flag, plan_.old.content);
   if (!chosen) return chosen.error();
@@ -314,9 +342,12 @@ Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args
     return bad_args(fmt::format(
         "no key begins with {0}. To write all keys to that file, run: export '' {0}", args[0]));
   }
+  // --format is the way to replace a file of another kind.
+  if (*by_flag && plan_.old.content != OldFile::Content::settings) plan_.old_settings = {};
+  warn_of_dropped_settings(path, plan_, *counts, context.err());
   warn_of_settings(plan_, *counts, context.err());
   if (is_piped) {
-    if (is_terminal(STDERR_FILENO)) context.err() << export_summary(plan_, *counts);
+    if (wants_notes(context.err())) context.err() << export_summary(plan_, *counts);
   } else if (is_json) {
     json::Object out;
     out.add("keys", counts->keys).add("leased", counts->leased).add("revision", counts->revision);

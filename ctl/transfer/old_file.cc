@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "ctl/shell/io/terminal.h"
 #include "ctl/transfer/read/readers.h"
 
 namespace quorate::ctl::transfer {
@@ -87,6 +88,22 @@ OldFile inspect_old_file(const std::string& path) {
                             ? read_json(source, first)
                             : read_yaml(source, first, Certainty::named);
   old.content = start.empty() && parsed ? Content::none : first.content(parsed);
+  return old;
+}
+
+OldSettings read_old_settings(const std::string& path, Format format) {
+  static constexpr std::size_t kNamesMax = 10'000;
+  auto file = InputFile::open(path);
+  if (!file) return {.names = {}, .has_unreadable_lines = true};
+  TextSource source{*file, [](std::size_t bytes) { return Result<bool>{bytes <= kInputBytesMax}; }};
+  OldSettings old;
+  const TakeEntry take = [&](Entry&& entry) {
+    if (old.names.size() < kNamesMax) old.names.insert(std::move(entry.key));
+    return Status{};
+  };
+  const Status read =
+      format == Format::env ? read_env(source, take) : read_properties(source, take);
+  old.has_unreadable_lines = !read || !source.status();
   return old;
 }
 

@@ -13,6 +13,7 @@
 #include "ctl/contexts/selection.h"
 #include "ctl/shell/discovery.h"
 #include "ctl/shell/environment.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/shell/newcomer.h"
 #include "ctl/v3/client/cause.h"
@@ -103,6 +104,7 @@ Outcome<> Context::complete_flags() {
     }
     saved_flags_.push_back(setting);
   }
+  mute_notes_for_format(command_, err());  // a variable may have chosen the format
   if (!flags_.debug) return {};
   for (const Flag& each : inherited)
     err() << variable_name(each.name) << '=' << each.text() << '\n';

@@ -66,6 +66,83 @@ class OneMember(ClusterCase):
             self.ctl(self.at, *words)
             self.assertEqual(self.stderr, "")
 
+    def test_a_format_for_programs_gets_no_notes_on_a_terminal(self):
+        def fill():
+            for key in ("a/1", "a/2"):
+                self.server.put(key, "v")
+
+        fill()
+        file = self.path("s.db")
+        self.ctl(self.at, "snapshot", "save", file)
+        for line in ("get a/ --print-value-only", "get a/ --keys-only", "ls none -w json",
+                     "get --pattern * --count-only", "get --pattern a/* -w fields", "export a/",
+                     "history none -w json", "diff --from-revision=1 -w json",
+                     f"snapshot get {file} a/1 --print-value-only",
+                     f"snapshot get {file} a/1 --raw", f"snapshot status {file} -w json",
+                     "--no-sync -o json ls"):
+            words = (self.at, *line.split())
+            self.assertEqual(self.on_terminal(*words), self.ctl(*words), line)
+        json.loads(self.on_terminal("snapshot", "restore", file, "--data-dir=new", "-w", "json"))
+        delete = (self.at, "del", "a/", "--prefix")
+        self.assertEqual(json.loads(self.on_terminal(*delete, "-w", "json"))["deleted"], 2)
+        fill()
+        shown = self.on_terminal(*delete, ETCDCTL_WRITE_OUT="json")
+        self.assertEqual(json.loads(shown)["deleted"], 2)
+        self.assertIn("Warning:", self.on_terminal(self.at, "get", "a", "b", "c", "-w", "json"))
+
+    def test_a_limit_applies_after_the_sort(self):
+        for value, key in enumerate("edcba"):
+            self.server.put(key, str(value))
+        for target in ("CREATE", "MODIFY", "VALUE"):
+            for more in ([], ["--stream"]):
+                shown = self.ctl(self.at, "get", "a", "z", "--sort-by", target, "--limit=1", *more)
+                self.assertEqual(shown, "e\n0\n")
+
+    def test_v2_drops_no_condition(self):
+        self.ctl("--v2", self.at, "set", "k", "old")
+        for line in ("set k v --if-absent", "set k --if-absent v", "rm k --if-value x",
+                     "set k v --with-value=x", "update k v --swap-with-value x",
+                     "set -- k -5 --swap-with-index 99", "rmdir k --with-value x"):
+            self.ctl("--v2", self.at, *line.split(), status=1)
+            self.assertIn("`set` takes --swap-with-value", self.stderr)
+        self.ctl("--v2", self.at, "rm", "k", "--dry-run", status=1)
+        self.assertEqual(self.ctl("--v2", self.at, "get", "k"), "old\n")
+
+    def test_a_flag_that_is_taken_for_an_argument_is_reported_to_a_pipe(self):
+        for line in ("put -- k -5 --context prod", "put k v -- --context=prod",
+                     "del -- -k --context=prod"):
+            self.ctl(self.at, *line.split(), status=128)
+            self.assertIn("--context follows --", self.stderr)
+        self.assertEqual(self.ctl(self.at, "get", "k"), "")
+        for line, flag in (("put -- k -5 --user=a:secret", "--user"),
+                           ("get -- -k --prefix", "--prefix"), ("put -- k -5 -w json", "-w"),
+                           ("--v2 set k v --username=a:secret", "--username"),
+                           ("--v2 set -- k -5 --ttl 5", "--ttl")):
+            self.ctl(self.at, *line.split())
+            self.assertRegex(self.stderr, f"Warning: .*{flag}")
+            self.assertNotIn("secret", self.stderr)
+        for line in ("put -- k --context", "get -- --prefix", "get -- -a -", "get -- -a --",
+                     "--v2 set -- k --if-absent"):
+            self.ctl(self.at, *line.split())
+            self.assertEqual(self.stderr, "")
+
+    def test_get_tells_a_terminal_of_a_key_that_only_v2_has(self):
+        self.ctl("--v2", self.at, "set", "/old/k", "v")
+        self.assertIn("--v2 get /old/k\n", self.on_terminal(self.at, "get", "/old/k"))
+        self.assertIn("--v2 ls /old/\n", self.on_terminal(self.at, "get", "/old/", "--prefix"))
+        self.assertEqual(self.on_terminal(self.at, "get", "/old/k", "--print-value-only"), "")
+        self.assertEqual((self.ctl(self.at, "get", "/old/k"), self.stderr), ("", ""))
+
+    def test_export_names_the_settings_that_it_drops(self):
+        self.server.put("app/PORT", "1")
+        for name in (".env", "app.properties"):
+            with open(self.path(name), "w", encoding="ascii") as file:
+                file.write("PORT=0\nTOKEN=secret\n")
+            self.ctl(self.at, "export", "app/", self.path(name))
+            self.assertIn('has lost the settings "TOKEN".\n', self.stderr)
+            self.ctl(self.at, "export", "app/", self.path(name))
+            self.assertEqual(self.stderr, "")
+
     def test_a_terminal_gets_a_warning_of_ignored_words(self):
         for words, warning in (("put greeting hello big world", 'put ignores "big" "world".'),
                                ("get a b c", 'get ignores "c".'),

@@ -172,6 +172,33 @@ class File(ContextCase):
             self.ctl("context", "rm", name, status=1)
         self.assertEqual(self.file.read_text(), "")
 
+    def test_any_line_end_and_no_break_spaces(self):
+        lines = ["# ours", "[a]", "user = ann # me", "endpoints = a:1, b:1", ""]
+        self.edit("\n".join(lines))
+        expected = self.listed()
+        for end, space in (("\r", " "), ("\r\r\n", " "), ("\n", "\u00a0")):
+            self.edit(end.join(lines).replace(" ", space))
+            self.assertEqual(self.listed(), expected)
+
+    def test_without_home_the_user_database_names_the_directory(self):
+        self.edit("[mine]\nuser = ann\n")
+        Path(self.path("passwd")).write_text(f"root:x:0:0::{self.directory}:/bin/sh\n", "utf-8")
+        words = ("-rm", "sh", "-c", 'mount --bind "$0" /etc/passwd && "$@"', self.path("passwd"))
+        if run_ctl(*words, "true", program="unshare").returncode != 0:
+            self.skipTest("needs a mount namespace")
+        done = run_ctl(*words, self.quoratectl, "context", "ls", program="unshare", env=ENVIRONMENT)
+        self.assertIn("mine", done.stdout)
+
+    def test_root_leaves_the_file_to_the_owner_of_the_home(self):
+        try:
+            os.chown(self.directory, 1234, 1235)
+        except OSError:
+            self.skipTest("needs root")
+        for name in ("a", "b"):
+            self.ctl("context", "save", name, "--user=ann")
+            for path in (self.file, *self.file.parents[:2]):
+                self.assertEqual((path.stat().st_uid, path.stat().st_gid), (1234, 1235))
+
     def test_xdg_config_home_counts_if_it_is_absolute(self):
         self.ctl("context", "save", "a", "--user=ann", XDG_CONFIG_HOME=self.path("x/y"))
         self.assertTrue(os.path.exists(self.path("x/y/quorate/contexts.ini")))

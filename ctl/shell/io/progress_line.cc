@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <ostream>
-#include <unistd.h>
 
 #include <fmt/format.h>
 
-#include "ctl/shell/io/terminal.h"
+#include "ctl/shell/io/hint.h"
 
 namespace quorate::ctl {
 namespace {
@@ -17,7 +16,7 @@ constexpr const char* kEmptyLine = "\r\x1b[K";  // ECMA-48: erase to the end of 
 
 }  // namespace
 
-ProgressLine::ProgressLine(std::ostream& err) : err_{err}, is_seen_{is_terminal(STDERR_FILENO)} {}
+ProgressLine::ProgressLine(std::ostream& err) : err_{err}, is_seen_{wants_notes(err)} {}
 
 bool ProgressLine::is_due() const {
   return is_seen_ && std::chrono::steady_clock::now() >= next_;

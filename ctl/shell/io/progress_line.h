@@ -10,7 +10,7 @@ namespace quorate::ctl {
 
 class ProgressLine {
  public:
-  // Prints on `err` if standard error is a terminal. `err` must outlive this object.
+  // Prints on `err` if that wants notes (hint.h). `err` must outlive this object.
   explicit ProgressLine(std::ostream& err);
   ~ProgressLine() { clear(); }
   ProgressLine(const ProgressLine&) = delete;

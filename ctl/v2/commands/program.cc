@@ -4,6 +4,8 @@
 #include <ostream>
 
 #include "common/cli/respell.h"
+#include "common/text/go_text.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/shell/newcomer.h"
 #include "ctl/shell/paths.h"
 #include "ctl/v2/commands/commands.h"
@@ -67,6 +69,40 @@ Line read_line(ParsedCommand& command, const cli::Words& words) {
   return {command, words, std::move(parsed)};
 }
 
+// A condition of v3, of another v2 command, or of the v2 HTTP API. `name` has no leading dashes.
+bool is_condition_flag(const std::string& name) {
+  return name.starts_with("if-") || name.starts_with("with-") || name.starts_with("swap-with-") ||
+         name == "prevExist" || name == "prevValue" || name == "prevIndex";
+}
+
+// v2 takes an unknown flag after the key for an argument, and drops surplus arguments in silence.
+// A write would then lose its condition, or go to the default cluster.
+Outcome<> check_dropped_flags(ParsedCommand& command, std::ostream& err) {
+  const cli::Words& args = command.options.words;
+  if (!ignores_words(command, args)) return {};
+  for (const std::string& word : args) {
+    const std::string flag = word.substr(0, word.find('='));  // never show a password
+    const std::size_t dashes = flag.find_first_not_of('-');
+    if (dashes != 1 && dashes != 2) continue;
+    const std::string name = flag.substr(dashes);
+    if (name == "context") return Failure{kExitError, "for v2, put --context before the command"};
+    if (name == "dry-run") return Failure{kExitError, "v2 has no --dry-run"};
+    if (is_condition_flag(name)) {
+      return Failure{kExitError, "v2's " + command.name() + " would ignore " + go_quoted(flag),
+                     "In v2, `mk` writes only a new key, and `update` only an existing one.\n"
+                     "`set` takes --swap-with-value and --swap-with-index, and `rm` takes "
+                     "--with-value and --with-index, before any --.\n"};
+    }
+    if (cli::find_go_flag(command.root(), flag)) {
+      err << "Warning: " << flag << " has no effect here. For v2, put it before the command.\n";
+    } else if (dashes == 2) {
+      err << "Warning: v2's " << command.name() << " does not take " << go_quoted(flag)
+          << " for a flag.\n";
+    }
+  }
+  return {};
+}
+
 Outcome<> run_line(const Line& line, const Options& global, Invocation& invocation) {
   const auto& [command, words, parsed] = line;
   const bool is_group = command.run == nullptr;
@@ -88,13 +124,7 @@ Outcome<> run_line(const Line& line, const Options& global, Invocation& invocati
       if (!flag.was_given || !takes_path(flag.name)) continue;
       options.replace(flag.name, settle_path(options.text(flag.name), invocation));
     }
-    // v2 drops surplus words in silence, and the command would go to the default cluster.
-    const auto is_context = [](auto& word) {
-      return word.substr(0, word.find('=')) == "--context";
-    };
-    if (ignores_words(command, options.words) && std::ranges::any_of(options.words, is_context)) {
-      return Failure{kExitError, "for v2, put --context before the command"};
-    }
+    if (auto checked = check_dropped_flags(command, invocation.err); !checked) return checked;
     warn_of_ignored_words(command, options.words, invocation.err);
     return command.run({invocation, global, options, words});
   }
@@ -144,6 +174,9 @@ Outcome<bool> selects_v2(const cli::Words& words, const cli::Command& v3_root, s
     if (typed == "--version" || cli::find_go_flag(v3_root, typed)) continue;
     const auto meant = kMistakenFor.find(flag->name);
     if (meant == kMistakenFor.end() || !changes_access(command) || parsed->wants_help) {
+      // After a flag that may be a mistake, the line is a warning. Otherwise it is a note.
+      if (root.options.text("output") == "json") mute_notes(err);
+      if (meant == kMistakenFor.end() && are_notes_muted(err)) return true;
       err << "Using the v2 API, because only v2 has " << typed
           << ". Its keys and users are separate from v3's.\n";
       return true;

@@ -214,7 +214,7 @@ class EndpointStatusCommand final : public ClientCommand {
     });
     if (!errors) return errors.error();
     if (auto printed = context.printer().endpoint_status(list); !printed) return printed;
-    if (context.printer().format() == OutputFormat::simple && wants_hints()) {
+    if (context.printer().format() == OutputFormat::simple && wants_hints(context.err())) {
       context.err() << "-w table names these columns, and `" << root().name()
                     << " status` explains the whole cluster.\n";
     }

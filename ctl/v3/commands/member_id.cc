@@ -1,13 +1,14 @@
 #include "ctl/v3/commands/member_id.h"
 
 #include <algorithm>
+#include <unistd.h>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "common/text/go_text.h"
 #include "common/text/shell_word.h"
-#include "ctl/shell/io/hint.h"
+#include "ctl/shell/io/terminal.h"
 #include "ctl/shell/text/go_number.h"
 #include "ctl/shell/text/member_name.h"
 
@@ -50,7 +51,7 @@ Outcome<std::uint64_t> member_id(Context& context, const std::string& word,
   if (*found) return **found;
   if (as_id) return *as_id;
   Failure failure = bad_args(fmt::format(fmt::runtime(error_form), as_id.error().message));
-  if (wants_hints()) {
+  if (is_terminal(STDERR_FILENO)) {
     failure.after = fmt::format("No member is named {}. The members are {}.\n", go_quoted(word),
                                 fmt::join(names, ", "));
   }

@@ -9,6 +9,7 @@
 #include "common/boltfile/trailer.h"
 #include "common/client/errors.h"
 #include "common/wire.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/interruption.h"
 #include "ctl/shell/io/part_file.h"
 #include "ctl/shell/io/stop_signals.h"
@@ -243,7 +244,7 @@ Outcome<> SaveJob::save_any(ClientConfig config) {
       if (member.is_current()) continue;
       err << "Skipping " << member.endpoint << ": " << member.problem() << '\n';
     }
-    err << "Saving the snapshot of " << *endpoint << '\n';
+    if (!are_notes_muted(err)) err << "Saving the snapshot of " << *endpoint << '\n';
     const auto client = Client::make(context_.loop(), config.for_member(*endpoint), err);
     auto saved = client ? transfer(**client) : Outcome<>{client.error()};
     std::erase(config.endpoints, *endpoint);

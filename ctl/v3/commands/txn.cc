@@ -4,7 +4,6 @@
 #include <sstream>
 #include <unistd.h>
 
-#include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/input_file.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/v3/commands/commands.h"
@@ -95,7 +94,8 @@ class Txn final : public ClientCommand {
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (!args.empty()) {
       Failure failure = bad_args("txn command does not accept argument");
-      if (wants_hints()) failure.after = "To read the transaction from a file, use --file.\n";
+      if (is_terminal(STDERR_FILENO))
+        failure.after = "To read the transaction from a file, use --file.\n";
       return failure;
     }
     const bool has_file = find_flag("--file")->was_given;

@@ -1,5 +1,6 @@
 #include "ctl/v3/output/decoding.h"
 
+#include <cerrno>
 #include <ostream>
 #include <unistd.h>
 
@@ -7,6 +8,7 @@
 
 #include "common/text/go_text.h"
 #include "ctl/shell/environment.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/terminal.h"
 
 namespace quorate::ctl::v3 {
@@ -31,6 +33,12 @@ const char* spoilage_of(std::string_view value) {
   return nullptr;
 }
 
+// Scripts for etcdctl check encryption at rest by searching the stored bytes for a password, often
+// through `kubectl exec -it`. They would not find the password's base64 in a document.
+bool may_decode_unasked() {
+  return !std::string_view{program_invocation_short_name}.starts_with("etcd");
+}
+
 }  // namespace
 
 bool Decoder::takes(std::string_view value) const {
@@ -47,6 +55,11 @@ std::optional<std::string> Decoder::document(std::string_view key, std::string_v
                                              std::int64_t revision) {
   const char* const spoilage = is_on() ? spoilage_of(value) : nullptr;
   if (spoilage == nullptr && !takes(value)) return std::nullopt;
+  if (mode_ == Mode::terminal && !may_decode_unasked()) {
+    if (wants_notes(*err_)) *err_ << "`get --decode` shows Kubernetes' objects as YAML.\n";
+    mode_ = Mode::off;
+    return std::nullopt;
+  }
   options_.resource_version = has_resource_versions_ ? revision : 0;
   auto decoded = kube::decode(value, options_);
   if (!decoded) {
@@ -56,6 +69,12 @@ std::optional<std::string> Decoder::document(std::string_view key, std::string_v
     return std::nullopt;
   }
   for (const std::string& warning : decoded->warnings) warn_once(key, warning);
+  if (mode_ == Mode::terminal && decoded->text.find("\nkind: Secret\n") != std::string::npos) {
+    *err_ << fmt::format(
+        "Warning: the Secret {} of revision {} is not encrypted. Its data is only shown in "
+        "base64.\n",
+        go_quoted(key), revision);
+  }
   return std::move(decoded->text);
 }
 

@@ -7,10 +7,10 @@ import os
 import subprocess
 from pathlib import Path
 
-from browse_case import BrowseCase
+from browse_case import BrowseCase, Terminal
 from edit_test import EditorCase
 from support.cases.shared_server import main
-from support.ctl import run_ctl
+from support.ctl import CTL, run_ctl
 
 SAMPLES = json.loads((Path(__file__).parents[2] / "kube/samples.json").read_text(encoding="utf-8"))
 KEY = "/registry/things/default/a"
@@ -50,6 +50,25 @@ class Get(BrowseCase):
         self.assertEqual(self.output("get", KEY, "--decode"), f"{KEY}\n" + document("blue", second))
         self.assertEqual(self.output("get", KEY, "--decode", "--print-value-only", "--rev", first),
                          document("red"))
+
+    def test_a_plain_secret_does_not_look_encrypted_on_a_terminal(self):
+        data = field(2, field(1, b"login") + field(2, b"sesame"))
+        secret = b"k8s\0" + field(1, field(1, b"v1") + field(2, b"Secret")) + field(2, data)
+        etcdctl = os.path.join(self.scratch, "etcdctl")
+        os.symlink(os.path.abspath(CTL), etcdctl)
+
+        def screen(program, *words):
+            self.put_all([KEY, KEY + "2"], secret)
+            return Terminal([program, *self.command(*words)[1:]], self.environment).finish()[1]
+
+        for words in (["get", KEY, "--prefix"], ["del", KEY, "--prev-kv"]):
+            self.assertIn("is not encrypted", screen(CTL, *words))
+            shown = screen(etcdctl, *words)
+            self.assertIn(secret.decode(), shown)
+            self.assertEqual(shown.count("--decode"), 1)
+        self.assertEqual(screen(etcdctl, "get", KEY, "--print-value-only"), secret.decode() + "\n")
+        self.assertIn("kind: Secret", screen(etcdctl, "get", KEY, "--decode"))
+        self.assertNotIn("is not encrypted", screen(CTL, "get", KEY, "--decode"))
 
     def test_json_and_managed_fields(self):
         self.put(KEY, thing("red", "helm"))

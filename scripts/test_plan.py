@@ -34,7 +34,7 @@ COMMIT_TESTS = {
 }
 # Programs that Debian's build and test packages do not have, and the tests that run them.
 PROGRAMS = {
-    "npm_clients": ["npm_etcd3_*"],
+    "npm_clients": ["npm_etcd3_*", "revoked_clients"],
     "object_store": ["alerts_fire", "bucket_*", "helm", "restore_point", "soak*"],
     "need_helm": ["chart*", "helm"],
     "need_chromium": ["ui_*"],

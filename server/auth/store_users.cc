@@ -56,9 +56,11 @@ Status Store::apply(const etcdserverpb::AuthUserChangePasswordRequest& request) 
   if (!user.has_no_password) {
     auto hash = hash_for(request.password(), request.hashedpassword());
     if (!hash) return hash.error();
+    if (*hash != user.password_hash) user.password_since = revision_.next();
     user.password_hash = std::move(*hash);
+  } else {
+    user.password_since = revision_.next();  // another issuer may have signed its tokens
   }
-  user.password_since = revision_.next();
   save_user(request.name());
   bump_revision();
   tokens_.forget_user(request.name());

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "server/auth/grace_period.h"
 #include "server/v2/respond.h"
 #include "server/v2store/event_json.h"
 
@@ -29,15 +30,33 @@ void KeyWatch::start(const v2store::WatchRequest& request) {
 void KeyWatch::on_writable() {
   rest_.disarm();
   pause_.end();
-  if (watch_ != nullptr && place_ == nullptr) watch_->resume();
+  resume();
+}
+
+void KeyWatch::resume() {
+  if (watch_ != nullptr && place_ == nullptr && withheld_ == nullptr) watch_->resume();
 }
 
 // False if the watch has ended. A client that then watches again gets the refusal.
 bool KeyWatch::check_again() {
   if (watch_ == nullptr) return false;
-  if (is_permitted_()) return true;
-  cut_off();
-  return false;
+  const Permission permission = permission_();
+  if (permission == Permission::ended) {
+    cut_off();
+    return false;
+  }
+  if (permission == Permission::granted) {
+    grace_timer_.disarm();
+  } else if (!grace_timer_.is_armed()) {
+    exchange_->timers().arm(grace_timer_, auth::kGracePeriod, [this] { cut_off(); });
+  }
+  return true;
+}
+
+void KeyWatch::on_access_change() {
+  const KeyWatchPtr self{this};
+  if (!check_again() || grace_timer_.is_armed() || withheld_ == nullptr) return;
+  if (on_event(std::exchange(withheld_, nullptr))) resume();
 }
 
 bool KeyWatch::on_event(const v2store::EventPtr& event) {
@@ -45,21 +64,25 @@ bool KeyWatch::on_event(const v2store::EventPtr& event) {
   // A snapshot brings its events before the listeners hear of its users.
   if (context_.replica.is_installing_snapshot() && !check_again()) return false;
   const std::size_t bytes = text_bytes(*event);
-  if (has_capacity_for_response(context_, *exchange_, bytes)) return send(*event);
+  if (has_capacity_for_response(context_, *exchange_, bytes)) return send(event);
   place_ = context_.response_budget.wait(
       exchange_->holder(), bytes,
       [this, event](http::ResponseBudget::Share /*share*/) {
         const KeyWatchPtr held{this};
         place_ = nullptr;
-        if (send(*event)) watch_->resume();
+        if (send(event)) watch_->resume();
       },
       [this] { cut_off(); }, http::ResponseBudget::Timeout::from_last_grant);
   return false;
 }
 
 // True if the client can take another event now.
-bool KeyWatch::send(const v2store::Event& event) {
-  exchange_->write(event_text(event) + '\n');
+bool KeyWatch::send(const v2store::EventPtr& event) {
+  if (grace_timer_.is_armed()) {
+    withheld_ = event;
+    return false;
+  }
+  exchange_->write(event_text(*event) + '\n');
   if (!is_stream_) {
     stop();
     exchange_->finish({});
@@ -79,7 +102,7 @@ bool KeyWatch::must_rest() const {
 void KeyWatch::rest() {
   exchange_->timers().arm(rest_, http::ResponseBudget::kRestTime, [this] {
     const KeyWatchPtr self{this};
-    must_rest() ? rest() : watch_->resume();
+    must_rest() ? rest() : resume();
   });
 }
 
@@ -106,6 +129,7 @@ void KeyWatch::cut_off() {
 void KeyWatch::stop() {
   watch_ = nullptr;
   place_ = nullptr;
+  grace_timer_.disarm();
   rest_.disarm();
   pause_.end();
 }

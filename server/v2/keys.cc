@@ -157,13 +157,19 @@ class KeyCall final : public BodyCall {
             });
   }
 
+  [[nodiscard]] KeyWatch::Permission permission_of(const Visitor& visitor) {
+    using Permission = KeyWatch::Permission;
+    if (is_open_to_all()) return Permission::granted;
+    const auto now = look_up_again(context(), credentials_, visitor);
+    if (!now) return Permission::ended;
+    if (permits(*now)) return Permission::granted;
+    return visitor.is_guest() ? Permission::ended : Permission::revoked;
+  }
+
   void watch(const Visitor& visitor) {
     if (!exchange().is_open()) return;  // the client left while its password was checked
-    watch_ = new KeyWatch{context(), exchange(), [this, visitor] {
-                            if (is_open_to_all()) return true;
-                            const auto now = look_up_again(context(), credentials_, visitor);
-                            return now && permits(*now);
-                          }};
+    watch_ =
+        new KeyWatch{context(), exchange(), [this, visitor] { return permission_of(visitor); }};
     watch_->start({.key = request_.command.key,
                    .is_recursive = request_.command.is_recursive,
                    .is_stream = request_.is_stream,

@@ -4,6 +4,7 @@
 
 #include "common/json/base64.h"
 #include "server/auth/identify.h"
+#include "server/auth/jwt/password_claim.h"
 #include "server/v2/audited_exchange.h"
 #include "server/v2store/auth/access.h"
 #include "server/v2store/auth/guests.h"
@@ -61,8 +62,9 @@ bool is_v3_root(const Context& context, std::string_view name) {
   return context.has_v3_authentication() && user != nullptr && user->has_role(auth::kRoot);
 }
 
-std::optional<Visitor> v3_root(const Context& context, auth::Identity login) {
-  const bool is_revoked = context.replica.access().store().is_revoked(login);
+std::optional<Visitor> v3_root(const Context& context, auth::Identity login,
+                               std::string_view token = {}) {
+  const bool is_revoked = auth::is_login_revoked(context.replica.access().store(), login, token);
   if (is_revoked || !is_v3_root(context, login.username)) return {};
   return Visitor{std::nullopt, true, std::move(login)};
 }
@@ -86,7 +88,7 @@ void check_v3_token(const Context& context, std::string_view token, LoggedIn don
   const replica::Access& access = context.replica.access();
   const auto who = auth::identify({token, {}, auth::Via::gateway}, access.store(), access.tokens());
   if (!who) return done(wrong_login());
-  done(v3_root(context, *who));
+  done(v3_root(context, *who, token));
 }
 
 Visitor visitor_by_certificate(Context& context, const std::string& common_name) {
@@ -151,9 +153,15 @@ void log_in(Context& context, const Credentials& credentials, LoggedIn done) {
 std::optional<Visitor> look_up_again(Context& context, const Credentials& credentials,
                                      const Visitor& visitor) {
   if (credentials.authorization.empty()) {
-    return visitor_by_certificate(context, credentials.common_name);
+    Visitor now = visitor_by_certificate(context, credentials.common_name);
+    if (!visitor.is_guest() && !is_user(context, visitor.name())) return {};
+    return now;
   }
-  if (visitor.is_v3_root) return v3_root(context, visitor.v3_login);
+  if (visitor.is_v3_root) {
+    const auth::Store& store = context.replica.access().store();
+    if (auth::is_login_revoked(store, visitor.v3_login, credentials.authorization)) return {};
+    return is_v3_root(context, visitor.name()) ? visitor : Visitor{};
+  }
   if (!visitor.user || !has_authentication(context)) return Visitor{};
   auto now = v2store::Access{context.v2_store()}.find_user(visitor.user->name);
   if (!now || now->password != visitor.user->password) return {};

@@ -6,6 +6,7 @@
 
 #include "common/json/base64.h"
 #include "server/auth/errors.h"
+#include "server/auth/password/same_password.h"
 #include "server/http/text_handler.h"
 #include "server/v2/body_call.h"
 #include "server/v2/guests.h"
@@ -134,8 +135,9 @@ class UsersCall final : public BodyCall {
     user_ = std::move(*user);
     if (AuditedExchange* const line = audit()) describe(user_, line->fields());
     if (user_.user.password.empty()) return attempt();
-    context().passwords.hash(
-        user_.user.password,
+    const auto known = Access{context().v2_store()}.find_user(name_);
+    auth::hash_unless_same(
+        context().passwords, "v2/" + name_, known ? known->password : "", user_.user.password,
         [self = Ptr{this}](const Result<std::string>& hash) { self->hashed(hash); });
   }
   void hashed(const Result<std::string>& hash) {

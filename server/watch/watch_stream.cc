@@ -7,6 +7,7 @@
 
 #include "common/ensure.h"
 #include "server/watch/context.h"
+#include "server/watch/pause.h"
 
 namespace quorate::watch {
 namespace {
@@ -28,6 +29,11 @@ std::string grpc_text(const Error& error) {
 bool is_empty(std::string_view key, std::string_view range_end) {
   const bool is_open = range_end.size() == 1 && range_end[0] == '\0';
   return !range_end.empty() && !is_open && range_end <= key;
+}
+
+// A watcher that lacks the permission is parked, but not among those that resume by themselves.
+bool is_paused(const Watcher& watcher) {
+  return watcher.state == WatcherState::parked && watcher.place == Watcher::kNone;
 }
 
 }  // namespace
@@ -102,21 +108,43 @@ void WatchStream::cancel(std::int64_t id, std::string_view reason) {
 void WatchStream::check_again(
     FunctionRef<Status(std::string_view key, std::string_view range_end)> may_read) {
   if (has_failed_) return;
+  const auto pause = [this](Watcher& watcher) {
+    if (watcher.state == WatcherState::synced) {
+      watcher.cursor = std::max(watcher.cursor, context_.revision.next());
+      watcher.had_kept_up = true;
+      ++unsynced_count_;
+    } else if (watcher.state == WatcherState::behind) {
+      watcher.cursor = context_.catch_up.cursor_of(watcher);
+      context_.catch_up.remove(watcher);
+    } else {
+      leave_parked(watcher);
+    }
+    stop_waiting(watcher);
+    clear_late(watcher);
+    unlist(watcher);
+    watcher.state = WatcherState::parked;
+    watcher.place = Watcher::kNone;
+  };
   std::map<std::int64_t, Error> refused;
-  bool has_permitted = false;
+  bool has_others = false;
   for (const auto& [id, watcher] : watchers_) {
     if (watcher->state == WatcherState::ended) continue;
     const mvcc::KeyRange range = RangeIndex::range_of(*watcher->interest);
     const bool is_open = range.shape() == mvcc::KeyRange::Shape::open;
     const Status permitted =
         may_read(range.begin_key(), is_open ? std::string_view{"\0", 1} : range.end_key());
-    if (permitted) {
-      has_permitted = true;
+    if (!permitted) {
+      pause(*watcher);
+    } else if (is_paused(*watcher)) {
+      resume(*watcher);
+    }
+    if (permitted || permitted.error() == paused()) {
+      has_others = true;
     } else {
       refused.emplace(id, permitted.error());
     }
   }
-  if (!has_permitted && !refused.empty()) return fail(refused.begin()->second);
+  if (!has_others && !refused.empty()) return fail(refused.begin()->second);
   // A progress response would claim that the refused watches have got all their events.
   const bool is_progress_asked = std::exchange(is_progress_asked_, false);
   for (const auto& [id, error] : refused) cancel(id, grpc_text(error));
@@ -273,7 +301,7 @@ bool WatchStream::needs_history(Revision at) const {
   // The events of revision `at` stay, but their previous rows do not.
   return std::ranges::any_of(watchers_, [&](const auto& entry) {
     const Watcher& watcher = *entry.second;
-    if (!watcher.had_kept_up) return false;
+    if (!watcher.had_kept_up || is_paused(watcher)) return false;
     if (watcher.state == WatcherState::parked) return watcher.cursor <= at;
     return watcher.state == WatcherState::behind && context_.catch_up.cursor_of(watcher) <= at;
   });
@@ -420,6 +448,7 @@ void WatchStream::end_compacted(Watcher& watcher, Revision compacted) {
 }
 
 void WatchStream::leave_parked(Watcher& watcher) {
+  if (is_paused(watcher)) return;
   held_.erase(watcher.id);
   parked_[watcher.place] = parked_.back();
   parked_[watcher.place]->place = watcher.place;

@@ -51,6 +51,7 @@ class WatchStream : public InStreams, public InReady {
   void cancel(std::int64_t id, std::string_view reason = {});
   // Cancels the watches whose range is refused. If that leaves none, the stream fails instead:
   // etcd's Go client reports the error of a stream, but not the reason for a cancellation.
+  // The refusal paused() of pause.h only pauses a watch.
   void check_again(FunctionRef<Status(std::string_view key, std::string_view range_end)> may_read);
   // Responds once all watches of the stream have got every event up to the announced revision.
   void ask_progress();

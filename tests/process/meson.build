@@ -189,6 +189,7 @@ process_tests = {
   'security/gateway_certificate' : {},
   'security/late_follower' : {},
   'security/peer_tls' : {},
+  'security/revoked_clients' : {'args' : with_ctl, 'timeout' : 180},
   'security/revoked_logins' : {},
   'security/revoked_streams' : {'args' : with_ctl, 'timeout' : 180},
   'security/root_password' : {'args' : with_ctl, 'timeout' : 180},

@@ -47,7 +47,12 @@ void KeepAlive::open() {
                 ask(stream);
               },
           .message = [this, &stream](const std::string& bytes) { on_message(stream, bytes); },
-          .ended = [this](const Error& error) { end(error); }});
+          .ended =
+              [this, &stream](const Error& error) {
+                if (is_lease_gone(error)) return end(error);
+                events_.failed(error);
+                stream.call->renew();  // the permission may return before the lease expires
+              }});
   open_spare_later();
 }
 
@@ -78,7 +83,7 @@ void KeepAlive::ask(Stream& stream) {
 
 void KeepAlive::on_message(Stream& stream, const std::string& bytes) {
   const auto response = grpc::parse_message<pb::LeaseKeepAliveResponse>(bytes);
-  if (!response) return end(response.error());
+  if (!response) return events_.failed(response.error());
   if (response->ttl() <= 0) return end(lease_not_found());
   if (!stream.sent) return;
   const BootTime sent = *stream.sent;

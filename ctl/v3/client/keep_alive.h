@@ -19,8 +19,8 @@ class KeepAlive {
   struct Events {
     // The lease does not expire until its TTL after `sent`. The response may have taken any time.
     Callback<void(const pb::LeaseKeepAliveResponse&, BootTime sent)> renewed;
-    // The lease is gone, the server refuses to renew it, or no response came for a whole TTL. Only
-    // in the last case do the attempts go on, so that `renewed` may follow.
+    // The lease is gone, the server refuses to renew it, or no response came for a whole TTL. In
+    // the last two cases, the attempts go on, so that `renewed` may follow.
     Callback<void(const Error&)> failed;
   };
 

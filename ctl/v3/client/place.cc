@@ -204,7 +204,7 @@ bool Place::is_gone() const {
 }
 
 bool Place::has_failed() const {
-  return is_deleted_ || is_overdue_ || session_.error();
+  return is_gone() || is_overdue_ || (session_.error() && session_.may_have_expired());
 }
 
 // "session expired" is etcdctl's text, also for a key that was deleted.

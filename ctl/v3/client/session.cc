@@ -38,7 +38,11 @@ Session::Session(Client& client, const pb::LeaseGrantResponse& grant, BootTime s
                          expiry_ = asked + std::chrono::seconds{response.ttl()};
                          error_.reset();
                        },
-                   .failed = [this](const Error& error) { error_ = error; }}} {}
+                   .failed =
+                       [this](const Error& error) {
+                         // A refusal says more than the timeout that follows it.
+                         if (!error_ || error != no_renewal_response()) error_ = error;
+                       }}} {}
 
 void Session::run_until(const std::function<bool()>& done) const {
   for (;;) {

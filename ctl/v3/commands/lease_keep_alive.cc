@@ -46,12 +46,25 @@ class LeaseKeepAlive final : public ClientCommand {
 Outcome<> LeaseKeepAlive::keep(Context& context, Client& client, std::int64_t id) {
   Outcome<> printed;
   std::optional<Error> end;
+  std::optional<Error> refusal;
+  bool was_renewed = false;
+  // Once it has worked, a refused renewal is repeated for as long as the lease may live.
+  const auto note = [&](const Error& error) {
+    if (error == no_renewal_response()) {
+      end = refusal.value_or(error);
+    } else if (was_renewed && !is_lease_gone(error)) {
+      refusal = error;
+    } else {
+      end = error;
+    }
+  };
   const auto print = [&](const pb::LeaseKeepAliveResponse& response, BootTime) {
+    was_renewed = true;
+    refusal.reset();
     printed = context.printer().keep_alive(response);
     context.out().flush();
   };
-  const KeepAlive keep_alive{
-      client, id, {}, {.renewed = print, .failed = [&](const Error& error) { end = error; }}};
+  const KeepAlive keep_alive{client, id, {}, {.renewed = print, .failed = note}};
   context.loop().run_until([&] { return end || !printed; });
   if (!printed) return printed;
   if (!is_lease_gone(*end)) return Failure{kExitBadConnection, renewal_error_text(id, *end)};

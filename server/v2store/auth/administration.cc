@@ -157,7 +157,7 @@ Plan Administration::update_user(const UserRecord& old, const UserRequest& reque
   }
   if (hash.empty()) hash = old.password;
   UserRecord user{old.name, std::move(hash), merged.names};
-  if (user == old) {
+  if (user == old && request.user.password.empty()) {
     return refused(kBadRequest, "User not updated. Use grant/revoke/password to update the user.");
   }
   const std::string value = to_json(user).text();

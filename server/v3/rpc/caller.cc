@@ -1,7 +1,9 @@
 #include "server/v3/rpc/caller.h"
 
 #include "server/auth/errors.h"
+#include "server/auth/grace_period.h"
 #include "server/auth/identify.h"
+#include "server/auth/jwt/password_claim.h"
 #include "server/v3/rpc/audit.h"
 
 namespace quorate::v3 {
@@ -17,7 +19,8 @@ Result<auth::Identity> caller_of(const Services& services, const CallContext& co
 
 // After these errors, clients and the routes under /kv/ log in again.
 Status check_login(const Services& services, const Call& call, const auth::Identity& login) {
-  if (!services.replica.access().store().is_revoked(login)) return {};
+  const auth::Store& store = services.replica.access().store();
+  if (!auth::is_login_revoked(store, login, call.context().token)) return {};
   return call.context().token.empty() ? auth::old_revision() : auth::invalid_token();
 }
 
@@ -70,9 +73,36 @@ bool knows_caller(const Services& services, const Call& call) {
 LastingCaller::LastingCaller(Services& services, Call& call, std::function<void()> on_change)
     : services_{services},
       call_{call},
-      listener_{services.replica.access_listeners(), [this, on_change = std::move(on_change)] {
-                  if (call_.is_open() && may_have_lost_rights()) on_change();
+      on_change_{std::move(on_change)},
+      listener_{services.replica.access_listeners(), [this] {
+                  if (may_have_other_rights()) notify();
                 }} {}
+
+void LastingCaller::notify() {
+  const auto on_change = on_change_;  // a copy, because it may destroy this object
+  if (call_.is_open()) on_change();
+}
+
+bool LastingCaller::gets_grace(const Error& refusal) const {
+  return refusal == auth::permission_denied() &&
+         access().store().find_user(login_.username) != nullptr;
+}
+
+Status LastingCaller::pause_if_refused(const Status& permitted) {
+  if (permitted) {
+    grace_ = Grace::none;
+    grace_timer_.disarm();
+    return {};
+  }
+  if (grace_ == Grace::over || !call_.is_open() || !gets_grace(permitted.error())) return permitted;
+  if (std::exchange(grace_, Grace::running) == Grace::none) {
+    call_.timers().arm(grace_timer_, auth::kGracePeriod, [this] {
+      grace_ = Grace::over;
+      notify();
+    });
+  }
+  return {};
+}
 
 void LastingCaller::remember() {
   auto who = caller_of(services_, call_);
@@ -97,7 +127,7 @@ Status LastingCaller::check_user() {
 }
 
 // Saves checking all watches of a stream after a change to another user.
-bool LastingCaller::may_have_lost_rights() {
+bool LastingCaller::may_have_other_rights() {
   const auth::UserPermissions* const rights =
       access().is_on() ? access().store().permissions_of(login_.username) : nullptr;
   const auth::AuthRevision now = rights != nullptr ? rights->merged_at : auth::AuthRevision{};

@@ -13,6 +13,7 @@
 // LastingCaller.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string_view>
 #include <utility>
@@ -70,8 +71,8 @@ void propose_as(auth::Identity who, Services& services, Call& call, replica::Req
 // users, so this remembers the user instead of checking the token again. Thread: main.
 class LastingCaller {
  public:
-  // `on_change` runs while the call is open, whenever its user may have lost a right. The call must
-  // outlive this object.
+  // `on_change` runs while the call is open, whenever its user may have lost or regained a right,
+  // and when a grace period ends. The call must outlive this object.
   LastingCaller(Services& services, Call& call, std::function<void()> on_change);
 
   // Call when check_caller() has permitted the call.
@@ -83,18 +84,34 @@ class LastingCaller {
     if (Status logged_in = check_user(); !logged_in) return logged_in;
     return check_rights(access().authorizer(), user());
   }
+  // Like check(), but a lost permission is an error only after auth::kGracePeriod. Until then, the
+  // call is paused, and must deliver nothing.
+  template <class Check>
+  [[nodiscard]] Status check_or_pause(Check check_rights) {
+    return pause_if_refused(check(check_rights));
+  }
+  [[nodiscard]] bool is_paused() const { return grace_ != Grace::none; }
+  // True if this error of check() gets a grace period: the user and its login still exist.
+  [[nodiscard]] bool gets_grace(const Error& refusal) const;
   // The user with the current auth revision, even if its login is revoked.
   [[nodiscard]] auth::Identity user() const;
 
  private:
+  enum class Grace : std::uint8_t { none, running, over };
+
   [[nodiscard]] const replica::Access& access() const { return services_.replica.access(); }
   [[nodiscard]] Status check_user();
-  [[nodiscard]] bool may_have_lost_rights();
+  [[nodiscard]] Status pause_if_refused(const Status& permitted);
+  void notify();
+  [[nodiscard]] bool may_have_other_rights();
 
   const Services& services_;
   Call& call_;
   auth::Identity login_;           // nobody if the call began while authentication was off
   auth::AuthRevision checked_at_;  // see UserPermissions::merged_at
+  std::function<void()> on_change_;
+  Grace grace_ = Grace::none;
+  net::Timer grace_timer_;
   replica::AccessListeners::Listener listener_;
 };
 

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "server/auth/errors.h"
+#include "server/auth/jwt/password_claim.h"
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/request.h"
 #include "server/v3/rpc/services.h"
@@ -81,6 +82,7 @@ class Login : public net::Counted<Login> {
     std::string token = std::move(std::get<replica::Token>(applied->outcome).text);
     const auth::TokenProvider& tokens = services_.replica.access().tokens();
     if (tokens.is_kept()) return send(std::move(token), applied->revision);
+    token = auth::with_password_claim(token, *store().find_user(request_.name()));
     services_.offload.run(
         [&tokens, token = std::move(token)] { return tokens.sign(token); },
         [self = Ptr{this}, revision = applied->revision](Result<std::string> with_signature) {

@@ -5,6 +5,7 @@
 
 #include "common/json/base64.h"
 #include "server/auth/grant.h"
+#include "server/auth/password/same_password.h"
 #include "server/auth/secret_source.h"
 #include "server/replica/propose/dialect.h"
 #include "server/v3/rpc/caller.h"
@@ -81,14 +82,19 @@ void propose_hashed(Services& services, const CallPtr& call, Request request) {
 // The log holds the hash of a password, and the password only for etcd 3.4. A hash that a client
 // sent is not used.
 template <class Response, class Request>
+void propose_with_hash(Services& services, const CallPtr& call, Request request, std::string hash) {
+  request.set_hashedpassword(std::move(hash));
+  if (!replica::needs_plain_passwords(services.replica.state())) request.clear_password();
+  propose_hashed<Response>(services, call, std::move(request));
+}
+
+template <class Response, class Request>
 void hash_and_propose(Services& services, const CallPtr& call, Request request) {
   std::string password = request.password();
   services.passwords.hash(std::move(password), [&services, call, request = std::move(request)](
                                                    Result<std::string> hash) mutable {
     if (!hash) return call->fail(hash.error());
-    request.set_hashedpassword(*std::move(hash));
-    if (!replica::needs_plain_passwords(services.replica.state())) request.clear_password();
-    propose_hashed<Response>(services, call, std::move(request));
+    propose_with_hash<Response>(services, call, std::move(request), *std::move(hash));
   });
 }
 
@@ -121,13 +127,30 @@ std::string unknown_password() {
   return password;
 }
 
+// An unchanged password keeps its hash, which tells each member to end no stream. The entry is
+// still proposed: it raises the auth revision as in etcd, and repairs a member whose hash differs.
+void propose_password(Services& services, const CallPtr& call,
+                      const AuthUserChangePasswordRequest& request) {
+  using Response = etcdserverpb::AuthUserChangePasswordResponse;
+  const auth::User* user = services.replica.access().store().find_user(request.name());
+  auth::hash_unless_same(services.passwords, request.name(),
+                         user == nullptr ? "" : user->password_hash, request.password(),
+                         [&services, call, request](Result<std::string> hash) {
+                           if (!hash) return call->fail(hash.error());
+                           propose_with_hash<Response>(services, call, request, *std::move(hash));
+                         });
+}
+
 // The empty password means that nobody can log in as the user any more, as in etcd 3.5 and later.
 // etcd 3.4 would let everybody log in, so the entry gets a password that nobody knows.
 void change_password(Services& services, const CallPtr& call,
                      AuthUserChangePasswordRequest request) {
-  using Response = etcdserverpb::AuthUserChangePasswordResponse;
   if (request.password().empty()) request.set_password(unknown_password());
-  hash_and_propose<Response>(services, call, std::move(request));
+  // A lagging member would compare the password with an earlier one.
+  permit_change(services, call, Action::change_auth,
+                [&services, call, request = std::move(request)] {
+                  propose_password(services, call, request);
+                });
 }
 
 // A client that knows the password of such a user can enable authentication and save a snapshot.

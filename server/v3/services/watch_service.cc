@@ -2,23 +2,29 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
 #include <variant>
 
 #include "server/auth/errors.h"
+#include "server/auth/grace_period.h"
 #include "server/v3/large/event_memory.h"
 #include "server/v3/rpc/audit.h"
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/request.h"
 #include "server/v3/rpc/services.h"
+#include "server/watch/pause.h"
 #include "server/watch/request.h"
 
 namespace quorate::v3 {
 namespace {
 
 constexpr std::size_t kWatchBytes = 192;  // a watcher and its entry in the index, without keys
+// A client gets this long to drop a cancelled watch before its stream ends. Otherwise it would
+// create that watch again, and npm's etcd3 resumes no other watch after a refusal.
+constexpr std::chrono::seconds kCancellationTime{1};
 
 // The client's end of a watch stream. Its watches end when the call ends, for whatever reason. As
 // in etcd, the client's half-close changes nothing.
@@ -67,6 +73,8 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   }
 
  private:
+  using Range = std::pair<std::string, std::string>;
+
   void ask(const etcdserverpb::WatchRequest& request) {
     replica::Counters& counters = services_.counters();
     const auto begun = std::chrono::steady_clock::now();
@@ -91,20 +99,43 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   void ask(const watch::CancelRequest& request) { stream_->cancel(request.id); }
   void ask(const watch::ProgressRequest& /*request*/) { stream_->ask_progress(); }
 
+  // Pauses the watches that lack the permission. Each range has a grace period of its own.
   void check_again() {
-    if (stream_ == nullptr || !services_.replica.access().is_on()) return;
-    stream_->check_again([this](std::string_view key, std::string_view range_end) {
+    if (stream_ == nullptr || !call_->is_open()) return;
+    const auto now = std::chrono::steady_clock::now();
+    const auto earlier = std::exchange(paused_until_, {});
+    auto next_check = now + auth::kGracePeriod;
+    const bool is_grpc = call_->context().way == "grpc";
+    stream_->check_again([&](std::string_view key, std::string_view range_end) -> Status {
       const Status permitted = caller_.check(
           [&](const auto& may, const auto& who) { return may.watch(who, key, range_end); });
-      if (permitted) return permitted;
+      if (permitted) return {};
+      Range range{key, range_end};
+      const auto known = earlier.find(range);
+      const auto until = known == earlier.end() ? now + auth::kGracePeriod : known->second;
+      if (now < until && caller_.gets_grace(permitted.error())) {
+        paused_until_.emplace(std::move(range), until);
+        next_check = std::min(next_check, until);
+        return watch::paused();
+      }
+      has_cancelled_ = true;
       if (call_->audit != nullptr) call_->audit->watches(key, range_end, permitted);
-      // The user may still have the right, and lack only a new login. After this code, etcd's Go
-      // client logs in and resumes its watches.
-      const bool may_resume =
-          permitted.error() != auth::permission_denied() && call_->context().way == "grpc";
-      return may_resume ? Status{Error{Code::unavailable, permitted.error().message}} : permitted;
+      // The user may still have the right, and lack only a new login.
+      const bool may_resume = permitted.error() != auth::permission_denied() && is_grpc;
+      return may_resume ? resumable(permitted.error()) : permitted.error();
     });
+    grace_timer_.disarm();
+    if (!call_->is_open()) return;
+    if (!paused_until_.empty()) {
+      call_->timers().arm(grace_timer_, next_check - now, [this] { check_again(); });
+    } else if (has_cancelled_ && is_grpc) {
+      // python-etcd3 ignores the cancellation of a single watch.
+      call_->timers().arm(grace_timer_, kCancellationTime,
+                          [this] { stream_->fail(resumable(auth::permission_denied())); });
+    }
   }
+  // After this code, etcd's Go client logs in and resumes its watches.
+  static Error resumable(const Error& error) { return {Code::unavailable, error.message}; }
 
   [[nodiscard]] bool must_rest() const {
     return services_.budget.must_rest(call_->holder(), call_->unsent_bytes());
@@ -116,6 +147,7 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
 
   void end() {
     rest_.disarm();
+    grace_timer_.disarm();
     watches_.clear();
     memory_.release();
     stream_ = nullptr;
@@ -128,6 +160,9 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   std::unique_ptr<watch::WatchStream> stream_;
   EventMemory memory_{services_.budget, *call_};
   net::Timer rest_;
+  std::map<Range, std::chrono::steady_clock::time_point> paused_until_;
+  net::Timer grace_timer_;
+  bool has_cancelled_ = false;   // a watch, for lack of permission
   std::size_t watch_bytes_ = 0;  // an upper bound: a cancellation does not name its keys
   std::size_t largest_watch_bytes_ = 0;
   net::Charge watches_{net::Use::standing};

@@ -94,16 +94,30 @@ class RevokedLoginTest(AccessCase):
         root.call("Lease/LeaseGrant", TTL=60)
         self.assertIsNone(stream_failure(root, "Maintenance/Snapshot"))
 
+    def test_a_jwt_outlasts_other_changes_and_a_restart(self):
+        member, root = self.secured(self.jwt())
+        root.add_user("bob")
+        root.call("Auth/UserChangePassword", name="root", password="root")
+        for _ in ("a restart", "a restart without the entries"):
+            member.stop()
+            member.start()
+            root.call("Auth/UserList")
+            self.assertIsNone(stream_failure(root, "Maintenance/Snapshot"))
+            self.assertEqual(send(member.port, "GET", "/v2/keys/", "", root.token)[0], 200)
+
     def check_lagging_follower(self, *flags):
         members = self.cluster("abc", CHEAP_HASHES, *flags)
         leader = leader_of(members)
         follower = next(member for member in members if member is not leader)
         root = self.secure(leader)
+        root.call("Auth/UserGrantRole", user="ann", role="root")
+        ann = root.login("ann")
         for method, request in CHANGES.items():
             leaked = self.anonymous(follower).login("root")
             with paused(follower.process):
                 change = leaked.begin(method, **request)
-                root.login("root").call("Auth/UserChangePassword", name="root", password="root")
+                for password in ("new", "root"):
+                    ann.call("Auth/UserChangePassword", name="root", password=password)
             self.assertIn(INVALID, (failure_of(change.result) or ("", method))[1])
 
     def test_a_follower_that_lags_proposes_nothing_for_an_old_jwt(self):

@@ -1,4 +1,4 @@
-"""A stream or a long wait ends when its user loses the right to it, and not for other changes."""
+"""A stream or a long wait pauses while its user lacks the right to it, and ends if that lasts."""
 
 import contextlib
 import http.client
@@ -115,13 +115,17 @@ class V3Test(StreamCase):
                 "kv, token": lambda: list(iter(plain[0].next, None)),
                 "kv, password": lambda: list(iter(plain[1].next, None))}
 
-    def check_ends(self, member, root, ann, change):
-        """Returns how each route ends. None may deliver what is written after `change`."""
+    def lose_access(self, member, root, ann, change):
+        """Makes the change, writes a secret, and returns the arguments for check_ends()."""
         routes = self.open_routes(member, root, ann, basic("ann", "ann"))
         waits = [self.wait_for_lock(root, ann, each) for each in ("Lock/Lock", "Election/Campaign")]
         change()
         root = root.login("root")
         root.put(root.call("Election/Leader", name=b"a")["kv"]["key"], SECRET)
+        return routes, waits
+
+    def check_ends(self, routes, waits):
+        """Returns how each route ends. None may deliver the secret."""
         for wait in waits:
             self.assertEqual(failure_of(wait.result)[0], "UNKNOWN")
         ends = {route: rest() for route, rest in routes.items()}
@@ -132,13 +136,16 @@ class V3Test(StreamCase):
         return ends
 
     def test_each_loss_ends_every_route(self):
+        losses = []  # their grace periods run at the same time
         for number, (method, request) in enumerate((*LOSSES, NEW_PASSWORD)):
             flags = [self.jwt()] if number == len(LOSSES) else []
-            with self.subTest(method, flags=flags):
-                member = self.single(CHEAP_HASHES, *flags, name=f"m{number}")
-                root = self.secure(member)
-                ends = self.check_ends(member, root, root.login("ann"),
-                                       lambda: root.call(method, **request))
+            member = self.single(CHEAP_HASHES, *flags, name=f"m{number}")
+            root = self.secure(member)
+            losses.append((method, request, self.lose_access(
+                member, root, root.login("ann"), lambda: root.call(method, **request))))
+        for method, request, calls in losses:
+            with self.subTest(method):
+                ends = self.check_ends(*calls)
                 self.assertEqual(ends["grpc"][0], RESUMABLE if "password" in request else DENIED)
 
     def test_enabling_authentication_ends_every_route(self):
@@ -146,7 +153,8 @@ class V3Test(StreamCase):
         nobody = self.anonymous(member)
         nobody.call("Auth/UserAdd", name="root", password="root")
         nobody.call("Auth/UserGrantRole", user="root", role="root")
-        self.check_ends(member, Open(nobody), nobody, lambda: nobody.call("Auth/AuthEnable"))
+        self.check_ends(*self.lose_access(member, Open(nobody), nobody,
+                                          lambda: nobody.call("Auth/AuthEnable")))
 
     def test_the_other_watches_of_a_stream_go_on(self):
         _, root = self.secured()
@@ -155,12 +163,54 @@ class V3Test(StreamCase):
         root.call("Auth/RoleRevokePermission", role="ann", key=b"a", range_end=b"b")
         root.put(b"a1", SECRET)
         root.put(b"b1", b"kept")
-        reason = "rpc error: code = PermissionDenied desc = etcdserver: permission denied"
-        for number in (0, 2):
-            response = next(stream)
-            self.assertEqual((response.get("watch_id", 0), response.get("cancel_reason")),
-                             (number, reason))
-        self.assertEqual(value_in(next(stream)), b"kept")
+        response = next(stream)
+        self.assertEqual((response["watch_id"], value_in(response)), (1, b"kept"))
+        root.call("Auth/AuthDisable")
+        missed = {each.get("watch_id", 0): [event["kv"]["value"] for event in each["events"]]
+                  for each in (next(stream), next(stream))}
+        self.assertEqual(missed, {0: [SECRET], 2: [SECRET, b"kept"]})
+
+    def miss_changes(self):
+        """Returns root and ann's paused calls. A value and then the leadership await ann."""
+        _, root = self.secured()
+        ann = root.login("ann")
+        leader = root.call("Election/Campaign", name=b"a", value=b"first")["leader"]
+        stream = watch(ann, {"key": leader["key"]})
+        observed = ann.stream("Election/Observe", {"name": b"a"})
+        next(observed)
+        wait = self.wait_for_lock(root, ann, "Election/Campaign")
+        root.call("Auth/UserRevokeRole", name="ann", role="ann")
+        root.call("Election/Proclaim", leader=leader, value=b"missed")
+        root.call("Election/Resign", leader=leader)
+        return root, stream, observed, wait
+
+    def test_a_permission_that_returns_leaves_no_gap(self):
+        root, stream, observed, wait = self.miss_changes()
+        root.call("Auth/UserGrantRole", user="ann", role="ann")
+        self.assertEqual(value_in(next(stream)), b"missed")
+        self.assertEqual(next(observed)["kv"]["value"], b"missed")
+        self.assertEqual(wait.result()["leader"]["key"], next(observed)["kv"]["key"])
+
+    def test_paused_calls_get_nothing_and_do_not_pass_to_a_new_user_of_that_name(self):
+        root, stream, observed, wait = self.miss_changes()
+        root.call("Auth/UserDelete", name="ann")
+        root.call("Auth/UserAdd", name="ann", password="ann")
+        root.call("Auth/UserGrantRole", user="ann", role="ann")
+        self.assertEqual(failure_of(lambda: next(stream)), DENIED)
+        self.assertEqual(list(observed), [])
+        self.assertIn("permission denied", failure_of(wait.result)[1])
+
+    def test_a_watch_that_is_behind_pauses_without_a_gap(self):
+        _, root = self.secured()
+        fill(root)
+        stream = watch(root.login("ann"), {"key": b"a", "range_end": b"b", "start_revision": 1,
+                                           "fragment": True})
+        keys = []
+        while len(keys) < MEGABYTES:
+            root.call("Auth/UserRevokeRole", name="ann", role="ann")
+            root.call("Auth/UserGrantRole", user="ann", role="ann")
+            keys += [event["kv"]["key"] for event in next(stream)["events"]]
+        self.assertEqual(keys, [b"a%d" % number for number in range(MEGABYTES)])
 
     def check_goes_on(self, root, ann, meanwhile):
         leader = root.call("Election/Campaign", name=b"a", value=b"first")["leader"]
@@ -185,6 +235,12 @@ class V3Test(StreamCase):
             root.call("Auth/UserChangePassword", name="bob", password="new")
             root.call("Auth/UserDelete", name="bob")
         self.check_goes_on(root, root.login("ann"), change)
+
+    def test_the_same_password_ends_nothing_on_another_member(self):
+        first, second, _ = self.cluster("abc", CHEAP_HASHES, self.jwt())
+        root = self.secure(first)
+        self.check_goes_on(root, self.anonymous(second).login("ann"),
+                           lambda: root.call("Auth/UserChangePassword", name="ann", password="ann"))
 
     def test_the_end_of_a_token_ends_nothing(self):
         _, root = self.secured()
@@ -216,8 +272,9 @@ class V3Test(StreamCase):
             ("/v3/maintenance/snapshot", {}))]
         root.call("Auth/UserRevokeRole", name="ann", role="ann")
         root.call("Auth/UserRevokeRole", name="ann", role="root")
-        for transfer in transfers:
-            text = rest_of(transfer)
+        snapshot = rest_of(transfers[1])
+        root.call("Auth/UserDelete", name="ann")  # ends the watch's grace period
+        for text in (snapshot, rest_of(transfers[0])):
             self.assertLess(len(text), MEGABYTES * MEGABYTE)
             self.assertIn(b"permission denied", text.splitlines()[-1])
 
@@ -285,7 +342,7 @@ class V3Test(StreamCase):
         self.assertNotIn(SECRET, out)
         self.assertIn(error, err.decode())
 
-    def test_a_client_that_knows_the_password_resumes(self):
+    def test_a_client_watches_for_as_long_as_it_knows_the_password(self):
         member, root = self.secured()
         for program in filter(None, (CTL, peer_program("etcdctl"))):
             with self.subTest(program):
@@ -318,6 +375,7 @@ class V2Test(StreamCase):
 
     def test_each_loss_ends_a_watch(self):
         bob = basic("bob", "pw")
+        ending = []  # their grace periods run at the same time
         for number, (login, *change) in enumerate((
                 (bob, "DELETE", "/v2/auth/users/bob", ""),
                 (bob, "PUT", "/v2/auth/users/bob", {"user": "bob", "password": "new"}),
@@ -330,8 +388,22 @@ class V2Test(StreamCase):
                 enable_v2(member)
                 watches, kept = self.watches(member, login), self.watches(member, V2_ROOT)
                 must(member, *change, V2_ROOT)
-                self.check_ended(member, watches, V2_ROOT)
+                must(member, "PUT", "/v2/keys/a", "value=secret", V2_ROOT)
                 self.assertIn(SECRET, kept[0].readline())
+                ending += watches
+        self.assertEqual([rest_of(each) for each in ending], [b""] * len(ending))
+
+    def test_a_watch_outlasts_provisioning(self):
+        member = self.single(CHEAP_HASHES)
+        enable_v2(member)
+        stream, single = self.watches(member, basic("bob", "pw"))
+        changes = ({"revoke": ["app"]}, {"password": "pw"}, {"grant": ["app"]}, {"password": "pw"})
+        for number, change in enumerate(changes):
+            must(member, "PUT", "/v2/auth/users/bob", {"user": "bob", **change}, V2_ROOT)
+            must(member, "PUT", "/v2/keys/a", f"value={number}", V2_ROOT)
+        self.assertEqual([json.loads(stream.readline())["node"]["value"] for _ in changes],
+                         list("0123"))
+        self.assertEqual(json.load(single)["node"]["value"], "0")
 
     def test_a_guest_watches_for_as_long_as_guests_may(self):
         member = self.single(CHEAP_HASHES)
@@ -347,14 +419,15 @@ class V2Test(StreamCase):
         watches = self.watches(member)
         root = self.secure(member)
         self.check_ended(member, watches, root.token)
-        for method, request in (("Auth/UserRevokeRole", {"name": "ann", "role": "root"}),
-                                NEW_PASSWORD):
-            root.call("Auth/UserGrantRole", user="ann", role="root")
-            logins = [self.watches(member, login)
-                      for login in (root.login("ann").token, basic("ann", "ann"))]
-            root.call(method, **request)
-            for watches in logins:
-                self.check_ended(member, watches, root.token)
+        root.call("Auth/UserGrantRole", user="ann", role="root")
+        logins = [self.watches(member, login)
+                  for login in (root.login("ann").token, basic("ann", "ann"))]
+        root.call("Auth/UserRevokeRole", name="ann", role="root")
+        must(member, "PUT", "/v2/keys/a", "value=secret", root.token)
+        root.call(NEW_PASSWORD[0], **NEW_PASSWORD[1])
+        root.call("Auth/UserGrantRole", user="ann", role="root")
+        for watches in logins:
+            self.check_ended(member, watches, root.token)
 
     def test_a_snapshot_ends_with_the_password_of_its_root(self):
         member = self.single(CHEAP_HASHES)

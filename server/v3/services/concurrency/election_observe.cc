@@ -52,6 +52,7 @@ class Observation final : public net::Counted<Observation>, public WatchListener
   }
   void on_lost(const Error& /*error*/) override { call_->finish(); }
   [[nodiscard]] bool is_backlogged() const override { return call_->is_backlogged(); }
+  [[nodiscard]] bool is_paused() const override { return caller_.is_paused(); }
   [[nodiscard]] EventMemory* memory() override { return &memory_; }
 
  private:
@@ -65,8 +66,12 @@ class Observation final : public net::Counted<Observation>, public WatchListener
   }
   void check_again() {
     if (!is_permitted_) return;
-    const Status permitted = caller_.check(may_follow(name_));
-    if (permitted) return;
+    const Status permitted = caller_.check_or_pause(may_follow(name_));
+    if (permitted) {
+      if (watch_ != nullptr) watch_->check_again();
+      if (!is_paused() && std::exchange(must_look_, false)) look();
+      return;
+    }
     is_permitted_ = false;
     stop_watching();
     if (call_->audit != nullptr) call_->audit->watches({}, {}, permitted);
@@ -100,6 +105,8 @@ class Observation final : public net::Counted<Observation>, public WatchListener
     const auto send = [this, oldest, next_key = show->follow] {
       const boost::intrusive_ptr<Observation> self{this};
       memory_.release();
+      must_look_ = is_paused();
+      if (must_look_) return;
       if (call_->is_open()) call_->send(leader_reply(services_, *oldest.row, oldest.revision));
       follow(next_key);
     };
@@ -135,6 +142,7 @@ class Observation final : public net::Counted<Observation>, public WatchListener
   concurrency::Observer observer_;
   LastingCaller caller_{services_, *call_, [this] { check_again(); }};
   bool is_permitted_ = false;
+  bool must_look_ = false;  // a leader was found during the pause, and not shown
   EventMemory memory_{services_.budget, *call_};
   InnerWatchPtr watch_;
 };

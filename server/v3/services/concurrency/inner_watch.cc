@@ -6,6 +6,7 @@
 #include "common/ensure.h"
 #include "common/grpc/frame.h"
 #include "common/parse_message.h"
+#include "server/watch/pause.h"
 
 namespace quorate::v3 {
 namespace {
@@ -22,6 +23,14 @@ std::optional<Error> end_of(const etcdserverpb::WatchResponse& response) {
 void InnerWatch::start(const watch::CreateRequest& request) {
   stream_ = replica_.watches().open(*this);
   stream_->create(request, Status{});
+  check_again();
+}
+
+void InnerWatch::check_again() {
+  if (stream_ == nullptr || listener_ == nullptr) return;
+  stream_->check_again([this](std::string_view, std::string_view) {
+    return listener_->is_paused() ? Status{watch::paused()} : Status{};
+  });
 }
 
 void InnerWatch::stop() {

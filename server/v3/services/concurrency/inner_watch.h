@@ -18,6 +18,8 @@ class WatchListener {
   virtual void on_lost(const Error& error) = 0;  // nothing follows
   // If true, further events are held back until InnerWatch::resume().
   [[nodiscard]] virtual bool is_backlogged() const { return false; }
+  // If true, no newer event arrives. Call InnerWatch::check_again() when this changes.
+  [[nodiscard]] virtual bool is_paused() const { return false; }
   // Null if the listener does not send the events to a client.
   [[nodiscard]] virtual EventMemory* memory() { return nullptr; }
 };
@@ -33,6 +35,7 @@ class InnerWatch final : public net::Counted<InnerWatch>, public watch::StreamPo
   // The listener gets no further calls. May be called from within a callback.
   void stop();
   void resume();
+  void check_again();
 
   // ---- watch::StreamPort
   [[nodiscard]] bool is_backlogged() const override;

@@ -86,11 +86,16 @@ class LockCallRun final : public net::Counted<LockCallRun>, public WatchListener
 
   // Has no effect while the contender takes its place. So LookAhead calls it too.
   bool check_again() {
-    const Status permitted = caller_.check(may_follow(contender_.lock_call().name));
+    const Status permitted = caller_.check_or_pause(may_follow(contender_.lock_call().name));
     if (permitted) return true;
     stop_watching();
     run(contender_.failed(permitted.error()));
     return false;
+  }
+
+  void on_access_change() {
+    if (!check_again() || caller_.is_paused()) return;
+    if (std::exchange(must_look_, false)) run(contender_.deleted());
   }
 
   void carry_out(const concurrency::LookAhead& step) {
@@ -101,6 +106,8 @@ class LockCallRun final : public net::Counted<LockCallRun>, public WatchListener
         QueueScan{contender_.lock_call().name, step.before.prev(), QueueScan::Wants::youngest},
         [self = boost::intrusive_ptr<LockCallRun>{this},
          looked_at](const std::optional<concurrency::Place>& ahead) {
+          self->must_look_ = self->caller_.is_paused();
+          if (self->must_look_) return;
           const auto own = self->index().find(self->contender_.place().key);
           const bool is_there = own && own->create_revision == self->contender_.place().created;
           self->run(self->contender_.looked({ahead, is_there, looked_at}));
@@ -141,11 +148,12 @@ class LockCallRun final : public net::Counted<LockCallRun>, public WatchListener
 
   Services& services_;
   CallPtr call_;
-  LastingCaller caller_{services_, *call_, [this] { check_again(); }};
+  LastingCaller caller_{services_, *call_, [this] { on_access_change(); }};
   Contender contender_;
   RespondToWinner response_;
   InnerWatchPtr watch_;      // while another contender is ahead
   bool is_waiting_ = false;  // another contender was found ahead
+  bool must_look_ = false;   // after the pause, during which the contender must not win
 };
 
 }  // namespace

@@ -11,4 +11,10 @@ COMMIT = "8f65f10d"
 #     ("examples", "docs/commands.md line 112"): "the example prints the release's version",
 # An entry excuses one test case or one command. An entry for a whole test or page fails the check,
 # and so does one that no longer differs. Reworded texts belong in docs/upgrade.md instead.
-ACCEPTED: dict[tuple[str, str], str] = {}
+ACCEPTED: dict[tuple[str, str], str] = {
+    ("tests", "revoked_streams V3Test.test_the_other_watches_of_a_stream_go_on"):
+        "a watch ended for good when its role was revoked and granted again",
+    ("tests", "revoked_logins RevokedLoginTest."
+              "test_a_follower_that_lags_proposes_nothing_for_an_old_jwt"):
+        "setting the same password again ended the user's streams",
+}

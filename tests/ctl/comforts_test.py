@@ -101,6 +101,7 @@ class OneMember(ClusterCase):
     def test_v2_drops_no_condition(self):
         self.ctl("--v2", self.at, "set", "k", "old")
         for line in ("set k v --if-absent", "set k --if-absent v", "rm k --if-value x",
+                     "set k --if-absent", "set k v --prev-value x",
                      "set k v --with-value=x", "update k v --swap-with-value x",
                      "set -- k -5 --swap-with-index 99", "rmdir k --with-value x"):
             self.ctl("--v2", self.at, *line.split(), status=1)

@@ -72,14 +72,19 @@ Line read_line(ParsedCommand& command, const cli::Words& words) {
 // A condition of v3, of another v2 command, or of the v2 HTTP API. `name` has no leading dashes.
 bool is_condition_flag(const std::string& name) {
   return name.starts_with("if-") || name.starts_with("with-") || name.starts_with("swap-with-") ||
-         name == "prevExist" || name == "prevValue" || name == "prevIndex";
+         name.starts_with("prev-") || name == "prevExist" || name == "prevValue" ||
+         name == "prevIndex";
 }
 
 // v2 takes an unknown flag after the key for an argument, and drops surplus arguments in silence.
 // A write would then lose its condition, or go to the default cluster.
-Outcome<> check_dropped_flags(ParsedCommand& command, std::ostream& err) {
+Outcome<> check_dropped_flags(const Line& line, std::ostream& err) {
+  ParsedCommand& command = line.command;
   const cli::Words& args = command.options.words;
-  if (!ignores_words(command, args)) return {};
+  // In `echo v | set k --if-absent`, the condition would become the value.
+  const bool has_condition_as_value =
+      args.size() == 2 && args[1].starts_with("--if-") && std::ranges::count(line.words, "--") == 0;
+  if (!ignores_words(command, args) && !has_condition_as_value) return {};
   for (const std::string& word : args) {
     const std::string flag = word.substr(0, word.find('='));  // never show a password
     const std::size_t dashes = flag.find_first_not_of('-');
@@ -95,6 +100,8 @@ Outcome<> check_dropped_flags(ParsedCommand& command, std::ostream& err) {
     }
     if (cli::find_go_flag(command.root(), flag)) {
       err << "Warning: " << flag << " has no effect here. For v2, put it before the command.\n";
+    } else if (cli::find_go_flag(command, flag)) {
+      err << "Warning: " << flag << " has no effect here. Put it before --.\n";
     } else if (dashes == 2) {
       err << "Warning: v2's " << command.name() << " does not take " << go_quoted(flag)
           << " for a flag.\n";
@@ -124,7 +131,7 @@ Outcome<> run_line(const Line& line, const Options& global, Invocation& invocati
       if (!flag.was_given || !takes_path(flag.name)) continue;
       options.replace(flag.name, settle_path(options.text(flag.name), invocation));
     }
-    if (auto checked = check_dropped_flags(command, invocation.err); !checked) return checked;
+    if (auto checked = check_dropped_flags(line, invocation.err); !checked) return checked;
     warn_of_ignored_words(command, options.words, invocation.err);
     return command.run({invocation, global, options, words});
   }

@@ -49,7 +49,7 @@ void KeepAlive::open() {
           .message = [this, &stream](const std::string& bytes) { on_message(stream, bytes); },
           .ended =
               [this, &stream](const Error& error) {
-                if (is_lease_gone(error)) return end(error);
+                if (is_lease_gone(error) || !no_response_.is_set()) return end(error);
                 events_.failed(error);
                 stream.call->renew();  // the permission may return before the lease expires
               }});

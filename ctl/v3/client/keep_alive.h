@@ -20,7 +20,8 @@ class KeepAlive {
     // The lease does not expire until its TTL after `sent`. The response may have taken any time.
     Callback<void(const pb::LeaseKeepAliveResponse&, BootTime sent)> renewed;
     // The lease is gone, the server refuses to renew it, or no response came for a whole TTL. In
-    // the last two cases, the attempts go on, so that `renewed` may follow.
+    // the last two cases, the attempts go on, so that `renewed` may follow. A refusal after a
+    // whole TTL ends them.
     Callback<void(const Error&)> failed;
   };
 

@@ -37,6 +37,7 @@ struct CallContext {
   std::string token;          // metadata "token", else "authorization"
   bool needs_leader = false;  // metadata "hasleader: true"
   bool auto_promote = false;  // metadata "quorate-auto-promote: true"
+  bool is_python = false;     // by its user agent; python-etcd3 ignores a cancelled watch
   ClientVersion version = ClientVersion::before_3_6;
   std::string common_name;         // of the client's verified certificate
   std::string remote;              // the client's address, for the log

@@ -350,6 +350,7 @@ class Ignore final : public net::Responder {
   if (!token.empty()) context.token = token;
   context.needs_leader = head.headers->find("hasleader") == "true";
   context.auto_promote = head.headers->find("quorate-auto-promote") == "true";
+  context.is_python = head.headers->find("user-agent").starts_with("grpc-python");
   context.version = client_version_of(head.headers->find("client-api-version"));
   context.common_name = head.peer->common_name;
   context.remote = head.peer->address;

@@ -22,8 +22,7 @@ namespace quorate::v3 {
 namespace {
 
 constexpr std::size_t kWatchBytes = 192;  // a watcher and its entry in the index, without keys
-// A client gets this long to drop a cancelled watch before its stream ends. Otherwise it would
-// create that watch again, and npm's etcd3 resumes no other watch after a refusal.
+// A client gets this long to receive the cancellation of a watch before its stream ends.
 constexpr std::chrono::seconds kCancellationTime{1};
 
 // The client's end of a watch stream. Its watches end when the call ends, for whatever reason. As
@@ -128,8 +127,9 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
     if (!call_->is_open()) return;
     if (!paused_until_.empty()) {
       call_->timers().arm(grace_timer_, next_check - now, [this] { check_again(); });
-    } else if (has_cancelled_ && is_grpc) {
-      // python-etcd3 ignores the cancellation of a single watch.
+    } else if (has_cancelled_ && call_->context().is_python) {
+      // python-etcd3 notices only the end of the stream. Other clients keep their streams, because
+      // they cannot resume their permitted watches after a compaction or with an expired token.
       call_->timers().arm(grace_timer_, kCancellationTime,
                           [this] { stream_->fail(resumable(auth::permission_denied())); });
     }

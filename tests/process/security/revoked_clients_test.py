@@ -116,11 +116,11 @@ class RevokedClientsTest(AccessCase):
         programs = self.start_watchers()
         self.root.call("Auth/RoleRevokePermission", role="ann", key=b"a", range_end=b"b")
         self.root.put(b"a", b"secret")
+        # After this, no client could resume its watch of b on a new stream.
+        self.root.call("KV/Compact", revision=self.root.put(b"other"), physical=True)
         for name, program in programs.items():
             if name != "go":  # it closes the watch's channel, which `watch -i` does not report
                 program.await_text("permission denied")
-        wait_for("the streams with two watches end", lambda: (self.server.metric(
-            "grpc_server_handled_total", '"Unavailable"', '"Watch"') or 0) >= len(programs) - 1)
         self.root.put(b"b", b"kept")
         for name, program in programs.items():
             if name != "python":  # it reports the error to every watch, and resumes none

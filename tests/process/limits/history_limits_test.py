@@ -1,5 +1,6 @@
 """With --auto-compaction-mode=size, history also gives way to the memory and to the disk."""
 
+import concurrent.futures
 import hashlib
 import json
 import os
@@ -95,6 +96,30 @@ class DiskTest(SmallDiskCase, AccessCase):
         caller.call("KV/DeleteRange", key=b"1", range_end=b"2")
         caller.call("KV/Compact", revision=caller.put(b"last", b""), physical=True)
         wait_for("the gaps are closed", lambda: int(member.status()["dbSize"]) < 17 * MEGABYTE)
+
+    def test_the_copy_of_a_repack_refuses_no_put_and_costs_no_history(self):
+        """The copy reaches into the reserve, and a paused snapshot keeps it there for seconds."""
+        member = form([self.on_disk("a", 200, BY_SIZE, f"--wal-segment-bytes={MEGABYTE}")])[0]
+        member.start()
+        caller = self.anonymous(member)
+        for number in range(64):
+            keys = [b"%d/%d/%d" % (each % 2, number, each) for each in range(128)]
+            caller.put_all(keys, bytes(900))
+        caller.call("KV/DeleteRange", key=b"1", range_end=b"2")
+        for number in range(8 * 45):
+            kept = caller.put(b"live/%d" % number, VALUE)
+        caller.call("KV/Compact", revision=kept, physical=True)
+        update(caller, 30)
+        snapshot = member.new_connection()
+        self.addCleanup(snapshot.close)
+        snapshot.request("POST", "/v3/maintenance/snapshot", "{}")
+        self.enterContext(snapshot.getresponse()).read(1)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            defrag = pool.submit(caller.refusal, "Maintenance/Defragment")
+            while concurrent.futures.wait([defrag], timeout=0.1).not_done:
+                caller.put(b"small", b"")
+        self.assertIn("a snapshot", defrag.result())
+        self.assertEqual(compacted(member), kept)
 
     def test_a_follower_compacts_for_its_own_disk(self):
         small = self.on_disk("c", DISK_MEGABYTES, BY_SIZE)

@@ -190,6 +190,13 @@ bool Vacuum::prefers_copy(const replica::BackendSize& size, std::int64_t surplus
 // A verification or a snapshot of this process that began after the check would prevent the rename.
 Result<Vacuum::Next> Vacuum::advance_copy() {
   BackendWriter& writer = file_.writer();
+  // A snapshot for a slow client fails if most of the free space goes (snapshot/chunk_outlet.cc).
+  if (is_repacking() && writer.has_long_reader() &&
+      !has_space_for_copy(writer.size(), writer.free_disk_bytes() / 2, copy_->file_bytes())) {
+    obstacle_ = kScanRunning;
+    written_bytes_ = 0;
+    return Next::wait;
+  }
   std::unique_lock<std::mutex> no_new_scans;
   try {
     if (!copy_slices()) return Next::step;

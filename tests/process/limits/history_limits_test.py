@@ -4,6 +4,7 @@ import concurrent.futures
 import hashlib
 import json
 import os
+import shutil
 
 from support.cases.access_case import AccessCase
 from support.cases.small_disk import SmallDiskCase, main, take_space
@@ -97,8 +98,8 @@ class DiskTest(SmallDiskCase, AccessCase):
         caller.call("KV/Compact", revision=caller.put(b"last", b""), physical=True)
         wait_for("the gaps are closed", lambda: int(member.status()["dbSize"]) < 17 * MEGABYTE)
 
-    def test_the_copy_of_a_repack_refuses_no_put_and_costs_no_history(self):
-        """The copy reaches into the reserve, and a paused snapshot keeps it there for seconds."""
+    def test_the_copy_of_a_repack_costs_no_snapshot_no_put_and_no_history(self):
+        """The copy needs most of the free space, and a part of the reserve."""
         member = form([self.on_disk("a", 200, BY_SIZE, f"--wal-segment-bytes={MEGABYTE}")])[0]
         member.start()
         caller = self.anonymous(member)
@@ -109,16 +110,20 @@ class DiskTest(SmallDiskCase, AccessCase):
         for number in range(8 * 45):
             kept = caller.put(b"live/%d" % number, VALUE)
         caller.call("KV/Compact", revision=kept, physical=True)
-        update(caller, 30)
+        update(caller, 24)
         snapshot = member.new_connection()
         self.addCleanup(snapshot.close)
         snapshot.request("POST", "/v3/maintenance/snapshot", "{}")
-        self.enterContext(snapshot.getresponse()).read(1)
+        download = self.enterContext(snapshot.getresponse())
+        download.readline()
         with concurrent.futures.ThreadPoolExecutor() as pool:
             defrag = pool.submit(caller.refusal, "Maintenance/Defragment")
             while concurrent.futures.wait([defrag], timeout=0.1).not_done:
-                caller.put(b"small", b"")
-        self.assertIn("a snapshot", defrag.result())
+                self.assertGreater(shutil.disk_usage(member.directory).free, 60 * MEGABYTE)
+        self.assertNotIn(b'"error"', download.read()[-1000:])
+        self.assertIn("cannot return its unused space", defrag.result())
+        wait_for("the repack follows",
+                 lambda: caller.put(b"small", b"") and "rewrote the backend" in member.log())
         self.assertEqual(compacted(member), kept)
 
     def test_a_follower_compacts_for_its_own_disk(self):

@@ -27,6 +27,7 @@ WITHOUT_EFFECT = {
 }
 SHOWN_ELSEWHERE = {
     "metadata:grpc-encoding": "tests/conformance/cases/grpc_protocol.py",
+    "metadata:user-agent": "tests/process/security/revoked_clients_test.py",
     "ListRequest.serializable": "tests/process/inspect/inspect_members_test.py",
     "OverviewRequest.ask_members": "tests/process/inspect/inspect_members_test.py",
 }

@@ -7,6 +7,7 @@ import shutil
 import subprocess
 
 from support.cases.member_case import main
+from support.cases.small_disk import await_reserve
 from support.cases.snapshot_case import SnapshotCase
 from support.cluster import leader_of
 from support.cluster_member import await_same_hash
@@ -203,6 +204,7 @@ class LockTest(SnapshotCase):
         member.start().put("colour", "blue")
         member.ask("maintenance/defragment", {})
         wait_for("table.db-wal is truncated", lambda: os.path.getsize(member.backend + "-wal") < 32)
+        await_reserve(member)  # it is empty for a moment, and harmless to delete then
         cleaner = ["find", member.directory, "-empty", "-print", "-delete"]
         self.assertEqual(subprocess.check_output(cleaner), b"")
         member.put("colour", "green")

@@ -1,6 +1,7 @@
 #include "ctl/contexts/context_file.h"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <cerrno>
 #include <cstdio>
@@ -110,9 +111,13 @@ std::string home_directory(const Invocation& invocation) {
   if (std::ranges::any_of(invocation.variables, is_home)) return invocation.variable("HOME");
   std::FILE* const users = std::fopen("/etc/passwd", "re");
   if (users == nullptr) return {};
-  const ::passwd* user = ::fgetpwent(users);
-  while (user != nullptr && user->pw_uid != ::geteuid()) user = ::fgetpwent(users);
-  std::string home = user != nullptr && user->pw_dir != nullptr ? user->pw_dir : "";
+  std::string home;
+  ::passwd entry{};
+  ::passwd* user = nullptr;
+  std::array<char, 16384> line{};
+  while (home.empty() && ::fgetpwent_r(users, &entry, line.data(), line.size(), &user) == 0) {
+    if (entry.pw_uid == ::geteuid() && entry.pw_dir != nullptr) home = entry.pw_dir;
+  }
   (void)std::fclose(users);
   // A service's home may be barred to it, and the built-in context must still work.
   return ::access(home.c_str(), X_OK) == 0 ? home : "";

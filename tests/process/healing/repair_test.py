@@ -364,6 +364,8 @@ class LeftAlone(RepairCase):
     def test_errors_that_are_no_corruption(self):
         members = self.filled(REPAIR)
         member, other = members[2], self.single(name="other")
+        stop(member)
+        member.start()  # only a start notes the cluster in the backend, which a snapshot replaces
         stop_and_checkpoint(member)
         stop_and_checkpoint(other)
         self.assertIn("Check --wal-dir", self.refusal(member, f"--wal-dir={self.path('empty')}"))

@@ -1,6 +1,6 @@
 // The field numbers of etcd's messages, for code that uses wire.h without a generated header. The
 // names are those of proto/. An enumerator without a number is the field after the one before it.
-// tests/common/wire_fields_test.cc holds each number to the generated one.
+// tests/unit/common/wire_fields_test.cc holds each number to the generated one.
 #pragma once
 
 #include <cstdint>

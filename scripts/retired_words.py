@@ -99,8 +99,8 @@ KEPT = (
 KEPT_IN = {
     # The part of a URL, and the header of HTTP/2. Then the released purposes of certificates.
     "authority": ("common/grpc/", "common/text/url.cc", "ctl/v3/client/http_get.cc", "server/http/",
-                  "server/net/http", "server/net/threads/", "server/v3/", "tests/http/policy_",
-                  "tests/net/http", "tests/net/relay_", "tests/net/session_world.h",
+                  "server/net/http", "server/net/threads/", "server/v3/", "tests/unit/http/policy_",
+                  "tests/unit/net/http", "tests/unit/net/relay_", "tests/unit/net/session_world.h",
                   "ctl/overview/cluster_state.h", "ctl/overview/diagnosis.cc",
                   "server/runtime/certificate_files."),
     # Released fields and values.

@@ -53,7 +53,7 @@ class Test:
 
     @property
     def is_unit(self) -> bool:
-        return self.program is not None and self.program.parent.name != "process"
+        return self.program is not None and self.program.parent.name != "system"
 
     @property
     def is_in_commit_tier(self) -> bool:
@@ -97,7 +97,7 @@ def selected_by(build: Path, arguments: list[str]) -> list[Test]:
 
 def needs_of(build: Path, test: Test) -> set[str]:
     if test.program and test.is_unit:
-        # A unit test starts other programs only through tests/peers.
+        # A unit test starts other programs only through tests/support/peers.
         link = subprocess.check_output(
             ["ninja", "-C", build, "-t", "commands", "-s", test.program.relative_to(build)])
         return {"need_clients"} if b"libpeers.a" in link else set()

@@ -1,6 +1,6 @@
 // The one table of settings that the server accepts for the sake of existing command lines and does
-// not use. Every other setting has a test of its effect (tests/config/effects.txt). A setting that
-// promises safety must never be listed here. `quoratectl migrate check` reads the table too.
+// not use. Every other setting has a test of its effect (tests/unit/config/effects.txt). A setting
+// that promises safety must never be listed here. `quoratectl migrate check` reads the table too.
 #pragma once
 
 #include <string_view>

@@ -7,7 +7,7 @@
 //   5. Every wait ends, at worst with an error that the client can retry.
 //
 // http::MemoryQueue decides who waits, and net::Account who is closed. Neither judges a client's
-// speed. tests/overload/simulation checks the promises.
+// speed. tests/stress/overload/simulation checks the promises.
 //
 //   who waits     for what                                   meanwhile it keeps
 //   an upload     its whole length, in upload_budget()       one window of its body

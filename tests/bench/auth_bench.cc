@@ -11,8 +11,8 @@
 #include "server/auth/jwt/jwt_tokens.h"
 #include "server/auth/password/bcrypt.h"
 #include "server/auth/password/password_cache.h"
-#include "tests/auth/store_world.h"
-#include "tests/auth/test_keys.h"
+#include "tests/unit/auth/store_world.h"
+#include "tests/unit/auth/test_keys.h"
 
 namespace quorate::auth {
 namespace {

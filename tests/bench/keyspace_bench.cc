@@ -19,8 +19,8 @@
 #include "server/v2store/event_json.h"
 #include "server/v2store/namespaces.h"
 #include "server/v2store/store.h"
-#include "tests/peers/etcd_process.h"
-#include "tests/peers/http_client.h"
+#include "tests/support/peers/etcd_process.h"
+#include "tests/support/peers/http_client.h"
 
 using namespace quorate;
 using namespace quorate::v2store;

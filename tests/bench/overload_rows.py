@@ -9,7 +9,7 @@ from scenario import Bench, Scenario, Step
 from servers import Failure
 
 from cluster_rows import SECTION
-from overload.plan import Action, Api, Behaviour, Group, Plan
+from stress.overload.plan import Action, Api, Behaviour, Group, Plan
 
 NAME = "canary beside a crowd, p99"
 PLAN = Plan(apis=(Api.GRPC, Api.JSON, Api.WEBSOCKET), groups=tuple(
@@ -33,7 +33,7 @@ def load_grpc() -> None:
 
 def measure(bench: Bench) -> Iterator[Sample]:
     load_grpc()
-    from overload.scene import SLOW_ELECTIONS, Scene, p99_ms
+    from stress.overload.scene import SLOW_ELECTIONS, Scene, p99_ms
     bench.cluster.restart(*SLOW_ELECTIONS)
     leader = bench.cluster.leader()
     scene = Scene(PLAN, leader, next(each for each in bench.cluster.members if each is not leader))

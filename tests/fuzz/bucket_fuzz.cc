@@ -11,10 +11,10 @@
 #include "common/s3/temporary_credentials.h"
 #include "server/backup/archive_reader.h"
 #include "server/backup/bucket/note.h"
-#include "tests/boltfile/images.h"
 #include "tests/fuzz/parsers/memory_file.h"
-#include "tests/pack/streams.h"
 #include "tests/sim/fake_disk.h"
+#include "tests/unit/boltfile/images.h"
+#include "tests/unit/pack/streams.h"
 
 namespace quorate::fuzz {
 namespace {

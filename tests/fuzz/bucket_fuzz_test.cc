@@ -7,8 +7,8 @@
 #include <doctest/doctest.h>
 
 #include "common/rng.h"
-#include "tests/common/test_seed.h"
 #include "tests/fuzz/targets.h"
+#include "tests/unit/common/test_seed.h"
 
 using namespace quorate;
 using quorate::fuzz::BucketInput;

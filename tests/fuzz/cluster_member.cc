@@ -11,10 +11,10 @@
 #include "server/membership/member_json.h"
 #include "server/peer/handlers/raft_handlers.h"
 #include "server/replica/replica.h"
-#include "tests/common/fake_clock.h"
 #include "tests/fuzz/memory_connection.h"
 #include "tests/fuzz/memory_ports.h"
-#include "tests/peer/memory_snapshots.h"
+#include "tests/unit/common/fake_clock.h"
+#include "tests/unit/peer/memory_snapshots.h"
 
 namespace quorate::fuzz {
 namespace {

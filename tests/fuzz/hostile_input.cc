@@ -6,7 +6,7 @@
 #include <cstdlib>
 
 #include "common/parse_message.h"
-#include "tests/common/test_seed.h"
+#include "tests/unit/common/test_seed.h"
 
 namespace quorate::fuzz {
 namespace {

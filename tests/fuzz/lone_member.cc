@@ -12,9 +12,9 @@
 #include "server/v2/login.h"
 #include "server/v3/application.h"
 #include "server/v3/rpc/services.h"
-#include "tests/common/fake_clock.h"
 #include "tests/fuzz/memory_connection.h"
 #include "tests/fuzz/memory_ports.h"
+#include "tests/unit/common/fake_clock.h"
 
 namespace quorate::fuzz {
 namespace {

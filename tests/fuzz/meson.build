@@ -5,11 +5,11 @@
 fuzz_targets = {
   'bucket' : {
     'deps' : [backup_dep, fake_disk_dep],
-    'sources' : ['seeds/bucket.cc', '../boltfile/images.cc'],
+    'sources' : ['seeds/bucket.cc', '../unit/boltfile/images.cc'],
   },
   'etcd_files' : {
     'deps' : [boltfile_dep, datadir_dep, fake_disk_dep],
-    'sources' : ['seeds/etcd_files.cc', '../boltfile/images.cc'],
+    'sources' : ['seeds/etcd_files.cc', '../unit/boltfile/images.cc'],
   },
   'hostile' : {
     'deps' : [v3_dep, grpc_wire_dep, message_dep, message_json_dep, pack_dep, proto_dep, v2_dep],
@@ -20,14 +20,14 @@ fuzz_targets = {
     'deps' : [datadir_dep, http_server_dep, peer_dep, proto_dep, replica_dep, backend_dep],
     'sources' : [
       'cluster_member.cc', 'hostile_input.cc', 'peer_snapshot_fuzz.cc', 'peer_port_fuzz.cc',
-      'peer_response_fuzz.cc', 'random_messages.cc', '../backend/sample_rows.cc',
+      'peer_response_fuzz.cc', 'random_messages.cc', '../unit/backend/sample_rows.cc',
       # The rest of their library needs most of the server.
       '../../server/bootstrap/decision/report.cc', '../../server/bootstrap/probe/wire.cc',
     ],
   },
   'wal' : {
     'deps' : [fake_disk_dep, wal_dump_dep],
-    'sources' : ['seeds/wal.cc', '../wal/workload.cc'],
+    'sources' : ['seeds/wal.cc', '../unit/wal/workload.cc'],
   },
 }
 # Each of these has parsers/NAME.cc. They share one test program, which compiles faster.
@@ -43,7 +43,7 @@ parser_targets = {
   ],
   'saved_index' : [
     backend_dep, datadir_dep, event_loop_dep, fake_disk_dep,
-    declare_dependency(sources : files('../backend/sample_rows.cc')),
+    declare_dependency(sources : files('../unit/backend/sample_rows.cc')),
   ],
   'sqlite_pages' : [declare_dependency(link_with : mapped_lib), mvcc_dep, sqlite_dep],
   'times' : [common_dep],

@@ -9,9 +9,9 @@
 #include "server/peer/peer.h"
 #include "server/peer/wire/leader_wire.h"
 #include "server/peer/wire/time_wire.h"
-#include "tests/dial/listeners.h"
 #include "tests/fuzz/cluster_member.h"
 #include "tests/fuzz/peer_fuzz.h"
+#include "tests/unit/dial/listeners.h"
 
 namespace quorate::fuzz {
 namespace {

@@ -9,10 +9,10 @@
 #include "server/datadir/open/data_dir.h"
 #include "server/datadir/snapshot/snapshot_receiver.h"
 #include "server/replica/apply/conf_state_json.h"
-#include "tests/backend/sample_rows.h"
-#include "tests/common/temp_dir.h"
 #include "tests/fuzz/cluster_member.h"
 #include "tests/fuzz/peer_fuzz.h"
+#include "tests/unit/backend/sample_rows.h"
+#include "tests/unit/common/temp_dir.h"
 
 namespace quorate::fuzz {
 namespace {

@@ -7,7 +7,7 @@
 #include "proto/rpc.pb.h"
 #include "tests/fuzz/lone_member.h"
 #include "tests/fuzz/seeds/http2.h"
-#include "tests/pack/streams.h"
+#include "tests/unit/pack/streams.h"
 
 namespace quorate::fuzz {
 namespace {

@@ -8,8 +8,8 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/common/test_seed.h"
 #include "tests/fuzz/targets.h"
+#include "tests/unit/common/test_seed.h"
 
 using namespace quorate;
 using namespace quorate::wal;

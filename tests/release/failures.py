@@ -11,7 +11,7 @@ from release.findings import Findings
 DETAIL_LINES = 25
 REPEATS = 5
 WHOLE = ""  # as a case: the failure may hide others, so no entry excuses it
-# How unittest, doctest and tests/ctl/compare.py begin the report of a failed case.
+# How unittest, doctest and tests/system/ctl/compare.py begin the report of a failed case.
 _CASE = re.compile(r"^(?:(?:FAIL|ERROR): (?P<method>\w+) \(\w+\.(?P<python>[\w.]+)\)"
                    r"|TEST CASE: +(?P<doctest>.+)|\w+\.case:(?P<line>\d+): )", re.MULTILINE)
 # They print this once they have run all their cases.

@@ -21,7 +21,7 @@ from release.subject import Subject, run_logged
 from release.trees import CTL, SERVER, WAL_DUMP, CannotRun, Tree
 
 PROGRAMS = (SERVER, CTL, WAL_DUMP)
-FOLDERS = ("/tests/ctl/", "/tests/process/")
+FOLDERS = ("/tests/system/", "/tests/ctl/", "/tests/process/")  # the last two: until 0.6
 EXAMPLES = "readme"
 TIMEOUT_MULTIPLIER = 4
 TESTS_PER_CPU = 3  # most tests wait for servers

@@ -11,7 +11,7 @@ from release.trees import CTL, ROOT, SERVER, CannotRun
 SEED = "1"
 ROUNDS = ("upgrade", "full_rollback")
 SLOWER_FACTOR = 1.2  # smaller gaps occur between two runs of one program
-OVERLOAD_TEST = "tests/overload/run.py"
+OVERLOAD_TEST = "tests/stress/overload/run.py"
 
 
 def check_upgrade(subject: Subject) -> Findings:

@@ -30,8 +30,8 @@ SOURCES = {name: [*OF_DECISION, BOOTSTRAPPER, JOINER,
                   *(str(each.relative_to(ROOT)) for each in ROOT.glob(f"tests/sim/{name}/*.cc"))]
            for name in ("founding", "mistakes")}
 SOURCES["mistakes"] += [str(each.relative_to(ROOT)) for each in ROOT.glob("server/raft/**/*.cc")]
-SOURCES["invariants"] = [*OF_DECISION, "tests/bootstrap/invariants_test.cc",
-                         "tests/bootstrap/scenes.cc"]
+SOURCES["invariants"] = [*OF_DECISION, "tests/unit/bootstrap/invariants_test.cc",
+                         "tests/unit/bootstrap/scenes.cc"]
 USER_OF = {CONTACTS: "tests/sim/mistakes/raft.cc"}
 ARGUMENTS = {"founding": [], "mistakes": ["--seeds", "3000"], "invariants": []}
 LIBRARIES = [ROOT / "build/release/tests/libdoctest_main.a",
@@ -158,7 +158,7 @@ def compiled(folder, source):
     target = folder / source.replace("/", "_").replace(".cc", ".o")
     if not target.exists():
         path = folder / source if (folder / source).exists() else ROOT / source
-        level = ["-O0"] if source.startswith("tests/bootstrap/") else []
+        level = ["-O0"] if source.startswith("tests/unit/bootstrap/") else []
         subprocess.run([*COMPILE, *level, path, "-o", target], cwd=folder, check=True)
     return target
 

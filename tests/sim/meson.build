@@ -32,7 +32,7 @@ sim_lib = static_library(
   'trace.cc',
   'clients/wait_checker.cc',
   'clients/watch_client.cc',
-  meson.project_source_root() / 'tests' / 'watch' / 'recorder.cc',
+  '../unit/watch/recorder.cc',
   include_directories : root_inc,
   dependencies : [raft_testing_dep, replica_testing_dep, auth_world_dep, datadir_dep],
 )

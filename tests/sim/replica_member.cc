@@ -7,8 +7,8 @@
 #include "server/replica/apply/conf_state_json.h"
 #include "server/replica/base/errors.h"
 #include "server/replica/propose/pin.h"
-#include "tests/replica/founding.h"
 #include "tests/sim/failure.h"
+#include "tests/unit/replica/founding.h"
 
 namespace quorate::sim {
 namespace {

@@ -7,14 +7,14 @@
 #include <vector>
 
 #include "server/replica/replica.h"
-#include "tests/auth/store_world.h"
-#include "tests/raft/durable_log.h"
 #include "tests/sim/clients/wait_checker.h"
 #include "tests/sim/machine_clock.h"
 #include "tests/sim/member.h"
 #include "tests/sim/raft/raft_checker.h"
 #include "tests/sim/storage/backend.h"
 #include "tests/sim/world.h"
+#include "tests/unit/auth/store_world.h"
+#include "tests/unit/raft/durable_log.h"
 
 namespace quorate::sim {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/common/test_seed.h"
+#include "tests/unit/common/test_seed.h"
 
 namespace quorate::sim {
 

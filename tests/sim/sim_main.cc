@@ -22,10 +22,10 @@
 #include <string_view>
 
 #include "common/ensure.h"
-#include "tests/common/test_seed.h"
 #include "tests/sim/cluster_simulation.h"
 #include "tests/sim/joining/join_simulation.h"
 #include "tests/sim/raft/raft_simulation.h"
+#include "tests/unit/common/test_seed.h"
 
 namespace {
 

@@ -18,8 +18,8 @@ def _bound_socket(kind, port):
 
 def reserve(port):
     """Returns True if the loopback port is free. Then neither this test nor a concurrent one gets
-    it again: the process holds the same UDP port until it exits. tests/peers/port.cc does the
-    same."""
+    it again: the process holds the same UDP port until it exits. tests/support/peers/port.cc does
+    the same."""
     sign = _bound_socket(socket.SOCK_DGRAM, port)
     if sign is None:
         return False

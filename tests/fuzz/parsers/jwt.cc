@@ -7,8 +7,8 @@
 #include "server/auth/jwt/jwt_tokens.h"
 #include "server/auth/records.h"
 #include "server/auth/tokens/token_options.h"
-#include "tests/common/fake_clock.h"
 #include "tests/fuzz/targets.h"
+#include "tests/unit/common/fake_clock.h"
 
 namespace quorate::fuzz {
 namespace {

@@ -6,7 +6,7 @@
 #include "common/kube/decode.h"
 #include "common/text/utf8.h"
 #include "tests/fuzz/targets.h"
-#include "tests/kube/values.h"
+#include "tests/unit/kube/values.h"
 
 namespace quorate::fuzz {
 namespace {

@@ -15,11 +15,11 @@
 #include "server/mvcc/times/revision_authors.h"
 #include "server/replica/apply/conf_state_json.h"
 #include "server/replica/apply/prepared_rows.h"
-#include "tests/backend/sample_rows.h"
-#include "tests/common/temp_dir.h"
 #include "tests/fuzz/parsers/memory_file.h"
 #include "tests/fuzz/targets.h"
 #include "tests/sim/fake_disk.h"
+#include "tests/unit/backend/sample_rows.h"
+#include "tests/unit/common/temp_dir.h"
 
 namespace quorate::fuzz {
 namespace {

@@ -15,7 +15,7 @@
 #include "common/tls/revocation.h"
 #include "common/tls/syntax.h"
 #include "tests/fuzz/targets.h"
-#include "tests/peers/command.h"
+#include "tests/support/peers/command.h"
 
 // Null without LeakSanitizer.
 extern "C" [[gnu::weak]] void __lsan_disable();
@@ -92,7 +92,7 @@ Target x509_target() {
   Target target{check_x509, {R"("a\"b"@prod.test)", "https://a:b@[::1]:1/%41?c#d"}};
   const std::string tests = PROJECT_ROOT "/tests";
   const auto made =
-      test::run_command({"/usr/bin/env", "PYTHONPATH=" + tests + ':' + tests + "/process/security",
+      test::run_command({"/usr/bin/env", "PYTHONPATH=" + tests + ':' + tests + "/system/security",
                          "/usr/bin/python3", "-B", tests + "/fuzz/parsers/x509_seeds.py"});
   std::fputs(made.err.c_str(), stderr);
   ENSURE(made.status == 0);

@@ -2,7 +2,7 @@
 #include "server/backup/bucket/note.h"
 #include "tests/fuzz/bucket_fuzz.h"
 #include "tests/fuzz/targets.h"
-#include "tests/pack/streams.h"
+#include "tests/unit/pack/streams.h"
 
 namespace quorate::fuzz {
 namespace {

@@ -2,11 +2,11 @@
 #include <array>
 
 #include "server/v2store/command.h"
-#include "tests/boltfile/images.h"
-#include "tests/datadir/etcd/crafted_log.h"
 #include "tests/fuzz/etcd_files_fuzz.h"
 #include "tests/fuzz/targets.h"
 #include "tests/sim/fake_disk.h"
+#include "tests/unit/boltfile/images.h"
+#include "tests/unit/datadir/etcd/crafted_log.h"
 
 namespace quorate::fuzz {
 namespace {

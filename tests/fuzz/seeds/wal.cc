@@ -7,8 +7,8 @@
 #include "tests/fuzz/wal_fuzz.h"
 #include "tests/sim/fake_disk.h"
 #include "tests/sim/manual_executor.h"
-#include "tests/wal/encoded.h"
-#include "tests/wal/workload.h"
+#include "tests/unit/wal/encoded.h"
+#include "tests/unit/wal/workload.h"
 
 namespace quorate::wal {
 

@@ -9,9 +9,9 @@
 #include <string>
 #include <unordered_set>
 
-#include "tests/replica/request_of.h"
 #include "tests/sim/model.h"
 #include "tests/sim/replica_member.h"
+#include "tests/unit/replica/request_of.h"
 
 namespace quorate::sim {
 

@@ -1,7 +1,7 @@
 #include "tests/sim/clients/watch_client.h"
 
 #include "tests/sim/failure.h"
-#include "tests/watch/recorder.h"
+#include "tests/unit/watch/recorder.h"
 
 namespace quorate::sim {
 

@@ -9,7 +9,7 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/common/fake_clock.h"
+#include "tests/unit/common/fake_clock.h"
 
 namespace quorate::join {
 namespace {

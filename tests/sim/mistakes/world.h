@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "common/rng.h"
-#include "tests/common/fake_clock.h"
 #include "tests/sim/mistakes/host.h"
+#include "tests/unit/common/fake_clock.h"
 
 namespace quorate::sim::mistakes {
 

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "server/raft/describe.h"
-#include "tests/raft/conf_change_text.h"
 #include "tests/sim/failure.h"
+#include "tests/unit/raft/conf_change_text.h"
 
 namespace quorate::sim {
 namespace {

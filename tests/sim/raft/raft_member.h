@@ -9,11 +9,11 @@
 #include <string>
 
 #include "server/raft/node.h"
-#include "tests/raft/durable_log.h"
 #include "tests/sim/clients/client_checker.h"
 #include "tests/sim/member.h"
 #include "tests/sim/raft/raft_checker.h"
 #include "tests/sim/world.h"
+#include "tests/unit/raft/durable_log.h"
 
 namespace quorate::sim {
 

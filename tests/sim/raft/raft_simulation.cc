@@ -4,8 +4,8 @@
 
 #include "server/raft/conf_changer.h"
 #include "server/raft/describe.h"
-#include "tests/raft/conf_change_text.h"
 #include "tests/sim/failure.h"
+#include "tests/unit/raft/conf_change_text.h"
 
 namespace quorate::sim {
 namespace {

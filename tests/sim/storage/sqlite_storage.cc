@@ -17,9 +17,9 @@
 #include "server/datadir/snapshot/snapshot_receiver.h"
 #include "server/mvcc/key_value.h"
 #include "server/replica/apply/conf_state_json.h"
-#include "tests/common/temp_dir.h"
 #include "tests/sim/failure.h"
 #include "tests/sim/storage/storage.h"
+#include "tests/unit/common/temp_dir.h"
 
 namespace quorate::sim {
 namespace {

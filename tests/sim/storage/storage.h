@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "server/backend_port/snapshot_format.h"
-#include "tests/replica/backend_contents.h"
+#include "tests/unit/replica/backend_contents.h"
 
 namespace quorate::sim {
 

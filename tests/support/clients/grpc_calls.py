@@ -7,7 +7,7 @@ from support.program import skip
 from support.waiting import WAIT_SECONDS
 
 try:
-    import grpc.experimental  # without the module, "grpc" alone would find the folder tests/grpc
+    import grpc.experimental
     from support.clients import messages
 except ImportError as missing:
     skip(f"{missing}; install python3-grpcio and python3-protobuf")

@@ -1,5 +1,5 @@
 // Says in words what is wrong with the cluster, and what to do. The rules are those of
-// `quoratectl status`; tests/ui/findings_test.py holds both to one table.
+// `quoratectl status`; tests/system/ui/findings_test.py holds both to one table.
 import {count, counted, duration, hexId, size} from './units.js';
 
 /** @typedef {import('../api/cluster.js').Overview} Overview */

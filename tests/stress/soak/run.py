@@ -1,0 +1,180 @@
+"""Runs a production cluster under random faults, and checks its data and its reports.
+
+The seed repeats the plan of the faults, but not the timing of the processes. A failure keeps the
+run's directory, with the timeline, the logs, the members' disks and the bucket. The exit status is
+77 if the run is skipped, or is inconclusive because other programs have starved it.
+"""
+
+import argparse
+import os
+import random
+import resource
+import shlex
+import shutil
+import signal
+import sys
+import tempfile
+import time
+import traceback
+from pathlib import Path
+
+from stress.soak import switch
+from stress.soak.deployment import Deployment
+from stress.soak.faults import FAULTS
+from stress.soak.loads import LOADS
+from stress.soak.operations import OPERATIONS
+from stress.soak.plants import PLANTS
+from stress.soak.rounds import Rounds
+from stress.soak.timeline import Timeline
+from stress.soak.violation import Inconclusive, Violation
+from support import object_store
+from support.clients.grpc_calls import learn_messages
+from support.etcd import ETCD
+from support.namespaces import enter_namespaces
+from support.program import skip
+
+KINDS = [*FAULTS, *LOADS, "delay", *OPERATIONS, "availability", "tolerance"]
+SKIP_STATUS = 77
+TIMELINE_LINES = 60
+
+
+def program(path: str) -> str:
+    if not (os.path.isfile(path) and os.access(path, os.X_OK)):
+        raise argparse.ArgumentTypeError(f"{path} is not an executable file")
+    return os.path.abspath(path)
+
+
+def positive(text: str) -> float:
+    if not float(text) > 0:
+        raise argparse.ArgumentTypeError(f"{text} is not greater than 0")
+    return float(text)
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="scripts/soak", description=__doc__)
+    add = parser.add_argument
+    add("--minutes", type=positive, default=10,
+        help="how long to run; a round that has begun is finished (default: 10)")
+    add("--seed", type=int, default=random.SystemRandom().randrange(1 << 30),
+        help="chooses the plan of the faults (default: random)")
+    add("--server", required=True, type=program,
+        help="the quorate to test; without it, scripts/soak builds both programs")
+    add("--ctl", required=True, type=program, help="the quoratectl to test; needed with --server")
+    add("--old", type=program, help="an older server; the first rounds upgrade and roll back")
+    add("--rate", type=positive, default=1, help="multiplies the pace of the clients")
+    add("--without", nargs="+", default=[], choices=KINDS, metavar="KIND",
+        help="leaves out some of: " + ", ".join(KINDS))
+    add("--keep", action="store_true", help="keeps the timeline and the logs of a run that passes")
+    add("--plant", choices=PLANTS, metavar="BUG", help="runs without faults, and passes only if "
+        "the right check finds this bug: " + ", ".join(PLANTS))
+    return parser.parse_args()
+
+
+def isolate() -> None:
+    """The driver becomes the first process of its namespaces, so no child outlives it."""
+    if not object_store.IS_INSTALLED or not all(map(shutil.which, ("age-keygen", "cc", "ip"))):
+        skip("needs MinIO in QUORATE_STORES, age, a C compiler and iproute2")
+    for name in list(os.environ):
+        if name.startswith(("AWS_", "ETCDCTL_")) or name.lower().endswith("_proxy"):
+            del os.environ[name]
+    os.environ["GRPC_VERBOSITY"] = "NONE"
+    if not enter_namespaces("--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc",
+                            probe=("ip", "link", "add", "name", "probe", "type", "bridge")):
+        skip("this system allows no networks in namespaces")
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+
+
+def choose_kinds(options: argparse.Namespace) -> list[str]:
+    if options.plant:
+        return list(PLANTS[options.plant].kinds)
+    kinds = [kind for kind in KINDS if kind not in options.without]
+    for kind, is_possible, reason in (
+            ("rollback", options.old, "upgrade and rollback, which need --old"),
+            ("add_etcd", ETCD, "add_etcd, which needs an etcd in QUORATE_PEERS"),
+            ("delay", switch.is_possible(), f"delay, which needs {switch.TUN}")):
+        if kind in kinds and not is_possible:
+            print("skipped:", reason, flush=True)
+            kinds.remove(kind)
+    return kinds
+
+
+def soak(options: argparse.Namespace, rounds: Rounds) -> None:
+    deployment = rounds.deployment
+    rounds.start(options.rate)
+    if options.plant:
+        deployment.timeline.note(f"planted bug: {options.plant}")
+        PLANTS[options.plant].plant(deployment)
+    rounds.run(60 * options.minutes)
+    print(rounds.resources.summary())
+
+
+def await_failure(options: argparse.Namespace, rounds: Rounds) -> BaseException | None:
+    timeline = rounds.deployment.timeline
+    thread = timeline.start(lambda: soak(options, rounds))
+    try:
+        while thread.is_alive() and not timeline.failures:
+            thread.join(0.1)
+    except KeyboardInterrupt as interruption:
+        return interruption
+    return timeline.failures[0] if timeline.failures else None
+
+
+def keep_evidence(deployment: Deployment, failure: BaseException) -> None:
+    timeline, directory = deployment.timeline, deployment.directory
+    for machine in deployment.machines:
+        machine.signal(signal.SIGSTOP)
+    is_interrupted = isinstance(failure, KeyboardInterrupt)
+    timeline.note("interrupted" if is_interrupted else f"FAILED: {failure!r:.200}")
+    for machine in deployment.members():
+        machine.keep_disk(directory / f"{machine.name}.disk")
+    print(*timeline.path.read_text().splitlines()[-TIMELINE_LINES:], sep="\n")
+    if not is_interrupted:
+        if not isinstance(failure, Violation):
+            traceback.print_exception(failure, file=sys.stdout)
+        print(f"FAILED: {failure}")
+    print(f"kept: {directory}, with the whole timeline, NAME.log and NAME.disk")
+
+
+def main() -> int:
+    options = parse_arguments()
+    isolate()
+    seed = [] if "--seed" in sys.argv else ["--seed", str(options.seed)]
+    replay = shlex.join(["scripts/soak", *sys.argv[1:], *seed])
+    print("seed", options.seed, flush=True)
+    directory = Path(tempfile.mkdtemp(prefix="quorate-soak-"))
+    tempfile.tempdir = os.environ["TMPDIR"] = str(directory)
+    learn_messages(directory)
+    timeline, begun = Timeline(directory / "timeline"), time.monotonic()
+    deployment = Deployment(directory, options.server, options.old, options.ctl,
+                            choose_kinds(options), timeline)
+    rounds = Rounds(deployment, options.seed)
+    failure = await_failure(options, rounds)
+    print(", ".join(f"{what}: {count}" for what, count in sorted(timeline.counts.items())))
+    print(rounds.summary())
+    if options.plant:
+        if isinstance(failure, Violation) and failure.check == PLANTS[options.plant].check:
+            print(f"found {options.plant}: {failure}")
+            failure = None
+        else:
+            failure = failure or Violation("plants", f"no check has found {options.plant}")
+    minutes = f"{(time.monotonic() - begun) / 60:.1f} minutes"
+    if failure and not isinstance(failure, Inconclusive):
+        keep_evidence(deployment, failure)
+        print(f"after {minutes}; to repeat: {replay}")
+        return 1
+    if options.keep:
+        print("kept:", directory)
+    else:
+        deployment.remove()
+    if failure:
+        print(f"skipped: {failure}, after {minutes}")
+        return SKIP_STATUS
+    print(f"passed after {minutes}")
+    return 0
+
+
+if __name__ == "__main__":
+    status = main()
+    sys.stdout.flush()
+    os._exit(status)  # without the handlers that would delete the bucket, or wait for threads

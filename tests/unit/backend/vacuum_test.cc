@@ -1,0 +1,363 @@
+#include "server/backend/vacuum.h"
+
+#include <csignal>
+#include <fcntl.h>
+#include <filesystem>
+#include <future>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <doctest/doctest.h>
+
+#include "server/backend/sqlite/pointer_maps.h"
+#include "server/backend/verification.h"
+#include "tests/unit/backend/sample_rows.h"
+#include "tests/unit/common/temp_dir.h"
+
+using namespace quorate;
+using namespace quorate::backend;
+using namespace quorate::backend::testing;
+
+namespace {
+
+Result<Vacuum::Next> run_steps(Vacuum& vacuum) {
+  for (;;) {
+    auto next = vacuum.step();
+    if (!next || *next != Vacuum::Next::step) return next;
+  }
+}
+
+// The rows 3001 to 4000 take 10 MB, and 30 MB are free. A copy needs three slices.
+struct VacuumFixture {
+  VacuumFixture() {
+    write_rows(file.writer(), 1, 4000, 1, std::string(10'000, 'v'));
+    drop(1, 3000);
+    file.writer().checkpoint();
+  }
+
+  void drop(std::int64_t first, std::int64_t last) {
+    file.writer().drop(backend::testing::numbers_of(first, last));
+    vacuum.note_drop(backend::testing::numbers_of(first, last));
+  }
+  void begin_copy(Vacuum::Trigger trigger = Vacuum::Trigger::request) {
+    vacuum.begin(trigger);
+    REQUIRE(*vacuum.step() == Vacuum::Next::step);
+    REQUIRE(has_copy());
+  }
+  Result<Vacuum::Next> run() { return run_steps(vacuum); }
+  void check_finishes() {
+    REQUIRE(*run() == Vacuum::Next::done);
+    file.writer().checkpoint();
+    CHECK(std::filesystem::file_size(path) < 12'000'000);
+    CHECK_FALSE(has_copy());
+    CHECK(verify().outcome == Verification::Outcome::intact);
+  }
+  [[nodiscard]] Verification verify() const { return verify_file(path, std::atomic{false}); }
+  [[nodiscard]] bool has_copy() const { return std::filesystem::exists(path + "-vacuum"); }
+  [[nodiscard]] struct ::stat status() const {
+    struct ::stat found {};
+    REQUIRE(::stat(path.c_str(), &found) == 0);
+    return found;
+  }
+  [[nodiscard]] bool is_replaced() const { return status().st_ino != first_inode; }
+  Database& database() { return file.writer().database(); }
+
+  TempDir dir;
+  std::string path = dir.file("table.db");
+  std::function<void()> before_rename = [] {};
+  BackendFile file{options_for(path), nullptr, [this](FunctionRef<void()> rename) {
+                     before_rename();
+                     rename();
+                   }};
+  Vacuum vacuum{file, Log{}, std::chrono::seconds{0}};
+  ino_t first_inode = status().st_ino;
+};
+
+// Three of five rows are gone, which frees hardly a page.
+struct SparseFixture {
+  SparseFixture() {
+    write_rows(file.writer(), 1, 30'000, 1, std::string(200, 'v'));
+    drop_of_five({2, 3, 4});
+    sparse_bytes = used_bytes();
+  }
+  void drop_of_five(std::initializer_list<std::int64_t> places) {
+    std::vector<RowNumber> rows;
+    for (std::int64_t first = 0; first < 30'000; first += 5) {
+      for (const std::int64_t place : places) rows.emplace_back(first + place);
+    }
+    file.writer().drop(rows);
+    vacuum.note_drop(rows);
+  }
+  Result<Vacuum::Next> request() {
+    vacuum.begin(Vacuum::Trigger::request);
+    return run_steps(vacuum);
+  }
+  std::int64_t used_bytes() { return file.writer().size().used_bytes; }
+
+  TempDir dir;
+  BackendFile file{options_for(dir.file("table.db"))};
+  Vacuum vacuum{file, Log{}, std::chrono::seconds{0}};
+  std::int64_t sparse_bytes = 0;
+};
+
+}  // namespace
+
+TEST_CASE_FIXTURE(SparseFixture, "a request repacks sparse pages, and leaves packed ones alone") {
+  CHECK(*request() == Vacuum::Next::done);
+  CHECK(used_bytes() < sparse_bytes / 2);
+  const Database snapshot{file.path(), Database::Access::scan};
+  CHECK(*request() == Vacuum::Next::done);
+}
+
+TEST_CASE_FIXTURE(SparseFixture, "a request names what prevents the repack") {
+  std::optional<Database> other;
+  std::string reason;
+  SUBCASE("a snapshot") {
+    other.emplace(file.path(), Database::Access::scan);
+    reason = "a snapshot or a verification is reading the file";
+  }
+  SUBCASE("a program without a lock") {
+    other.emplace(file.path(), Database::Access::write);
+    reason = kFileInUse;
+  }
+  CHECK(request().error().message.ends_with(reason));
+  CHECK(vacuum.repack_obstacle() == reason);
+  CHECK(*run_steps(vacuum) == Vacuum::Next::wait);
+  drop_of_five({1});  // leaves gaps in a copy that waits
+  other.reset();
+  CHECK(*request() == Vacuum::Next::done);
+  CHECK(used_bytes() < sparse_bytes / 4);
+  CHECK(vacuum.repack_obstacle().empty());
+}
+
+TEST_CASE_FIXTURE(SparseFixture, "a request waits for a short snapshot") {
+  Vacuum patient{file, Log{}, std::chrono::hours{1}};
+  patient.begin(Vacuum::Trigger::request);
+  {
+    const Database snapshot{file.path(), Database::Access::scan};
+    for (int steps = 0; steps < 10; ++steps) REQUIRE(*patient.step() == Vacuum::Next::step);
+    CHECK(patient.repack_obstacle().empty());
+  }
+  CHECK(*run_steps(patient) == Vacuum::Next::done);
+  CHECK(used_bytes() < sparse_bytes / 2);
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a request fails while a reader keeps the file from shrinking") {
+  {
+    Database snapshot{path, Database::Access::scan};
+    const Transaction reading{snapshot};
+    (void)snapshot.number("SELECT max(row) FROM revisions");
+    vacuum.begin(Vacuum::Trigger::request);
+    CHECK(run().error().code == Code::failed_precondition);
+  }
+  vacuum.begin(Vacuum::Trigger::request);
+  check_finishes();
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a copy catches up with writes that exceed its slices") {
+  begin_copy();
+  for (std::int64_t first = 4001; first < 6000 && has_copy(); first += 500) {
+    write_rows(file.writer(), first, 500, 2, std::string(10'000, 'v'));
+    vacuum.note_write(5'000'000);
+    REQUIRE(vacuum.step().has_value());
+  }
+  CHECK(is_replaced());
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a copy has the writes and compactions that came meanwhile") {
+  begin_copy();
+  drop(3001, 3010);  // copied already
+  drop(3900, 3909);
+  const std::vector rows{put_row(4001, "new", ""), tombstone_row(4002, "key/3011")};
+  replica::BackendBatch batch = batch_of(rows, 2);
+  batch.changes.push_back({replica::Bucket::lease, "\1\2", "lease"});
+  batch.authors.push_back({Revision{512}, "author"});
+  (void)file.writer().write({batch});
+  drop(4002, 4002);
+  database().execute(R"(CREATE TABLE "of 9.0" (a, b); INSERT INTO "of 9.0" VALUES (1.5, NULL))");
+  const char* const schema =
+      "SELECT group_concat(sql) FROM (SELECT * FROM sqlite_schema ORDER BY name)";
+  const std::string schema_before = database().text(schema);
+  check_finishes();
+  CHECK(is_replaced());
+  CHECK(file.writer().checkpoint().last_row == RowNumber{4002});
+  CHECK(file.writer().checkpoint().durable == Index{2});
+  CHECK(database().text("SELECT printf('%d %d %d', count(*), min(row), max(row)) FROM revisions") ==
+        "981 3011 4001");
+  CHECK(database().text(schema) == schema_before);
+  CHECK(database().number(R"(SELECT a = 1.5 AND b IS NULL FROM "of 9.0")") == 1);
+  const Loaded loaded = file.writer().load();
+  CHECK(loaded.applied == Index{2});
+  CHECK(loaded.buckets.at(0).value == "lease");
+  CHECK(loaded.authors.size() == 1);
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a copy keeps the file's permissions") {
+  REQUIRE(::chmod(path.c_str(), 0640) == 0);
+  begin_copy();
+  check_finishes();
+  CHECK(is_replaced());
+  CHECK((status().st_mode & 0777) == 0640);
+}
+
+// A full disk may refuse even an empty file.
+TEST_CASE_FIXTURE(VacuumFixture, "replacing the file needs no new -wal or -shm") {
+  std::filesystem::create_hard_link(path + "-wal", dir.file("wal"));
+  std::filesystem::create_hard_link(path + "-shm", dir.file("shm"));
+  begin_copy();
+  check_finishes();
+  CHECK(is_replaced());
+  CHECK(std::filesystem::equivalent(path + "-wal", dir.file("wal")));
+  CHECK(std::filesystem::equivalent(path + "-shm", dir.file("shm")));
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a copy does not hide corruption") {
+  SUBCASE("a changed value") {
+    database().execute("UPDATE revisions SET value = x'00' WHERE row = 3990");
+  }
+  SUBCASE("a changed value that has lost its checksum") {
+    database().execute("UPDATE revisions SET value = x'00', checksum = NULL WHERE row = 3990");
+  }
+  SUBCASE("a missing row") {
+    database().execute("DELETE FROM revisions WHERE row = 3990");
+  }
+  SUBCASE("an extra lease") {
+    database().execute("INSERT INTO lease VALUES (x'01', x'01')");
+  }
+  begin_copy();
+  CHECK(run().error().code == Code::data_loss);
+  CHECK_FALSE(is_replaced());
+  CHECK_FALSE(has_copy());
+  CHECK(verify().outcome == Verification::Outcome::corrupt);
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a copy that has changed on the disk replaces nothing") {
+  begin_copy();
+  const Descriptor copy = Descriptor::open(path + "-vacuum", O_WRONLY);
+  SUBCASE("in a value") {
+    REQUIRE(write_all_at(copy.get(), 2'000'000, "?"));
+  }
+  SUBCASE("in a pointer map") {
+    REQUIRE(*vacuum.step() == Vacuum::Next::step);
+    REQUIRE(write_all_at(copy.get(), 4096 + 3504, "?"));
+    drop(3001, 3100);  // SQLite reads the map, and writes it again
+  }
+  SUBCASE("it is truncated") {
+    REQUIRE(::ftruncate(copy.get(), 1'000'000) == 0);
+  }
+  while (has_copy()) REQUIRE(vacuum.step().has_value());
+  CHECK_FALSE(is_replaced());
+  check_finishes();
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a verification that begins just before the rename waits for it") {
+  std::promise<void> opened;
+  std::promise<void> vacuumed;
+  std::jthread verifier;
+  before_rename = [&] {
+    verifier = std::jthread{[&] {
+      const Database scan{path, Database::Access::scan};
+      opened.set_value();
+      vacuumed.get_future().wait();
+    }};
+    (void)opened.get_future().wait_for(std::chrono::milliseconds{200});  // in vain, if it waits
+  };
+  begin_copy();
+  while (has_copy()) (void)vacuum.step();
+  vacuumed.set_value();
+  CHECK(is_replaced());
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "an automatic vacuum copies only if that writes little more") {
+  CHECK(used_bytes_at_end(database(), file.file(), 20'000'000) / 1'000'000 == 10);
+  bool copies = true;
+  SUBCASE("the live rows lie at the end") {}
+  SUBCASE("the end is free") {
+    vacuum.begin(Vacuum::Trigger::request);
+    check_finishes();
+    first_inode = status().st_ino;
+    write_rows(file.writer(), 4001, 3000, 2, std::string(10'000, 'v'));
+    file.writer().checkpoint();
+    drop(4001, 7000);
+    copies = false;
+  }
+  vacuum.begin(Vacuum::Trigger::automatic);
+  check_finishes();
+  CHECK(is_replaced() == copies);
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a file without a manifest shrinks in place") {
+  void_manifest(database());
+  vacuum.begin(Vacuum::Trigger::request);
+  check_finishes();
+  CHECK_FALSE(is_replaced());
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a file that somebody has open shrinks in place") {
+  std::optional<Database> other;
+  begin_copy();
+  SUBCASE("with a lock") {
+    other.emplace(path, Database::Access::read);
+  }
+  SUBCASE("before its first statement") {
+    other.emplace(path, Database::Access::write);
+  }
+  check_finishes();
+  CHECK_FALSE(is_replaced());
+  write_rows(file.writer(), 4001, 1, 2);
+  CHECK(other->number("SELECT count(*) FROM revisions") == 1001);
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "only a file's owner can know that nobody else has it open") {
+  CHECK_FALSE(BackendCopy::obstacle(database(), file.file()));
+  if (::seteuid(1234) != 0) {
+    MESSAGE("SKIPPED: needs root");
+    return;
+  }
+  const bool is_refused = BackendCopy::obstacle(database(), file.file()) != nullptr;
+  REQUIRE(::seteuid(0) == 0);
+  CHECK(is_refused);
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "an automatic vacuum waits for a snapshot, and keeps its copy") {
+  begin_copy(Vacuum::Trigger::automatic);
+  {
+    const Database snapshot{path, Database::Access::scan};
+    CHECK(*run() == Vacuum::Next::wait);
+    CHECK(has_copy());
+    write_rows(file.writer(), 4001, 1, 2);
+  }
+  check_finishes();
+  CHECK(is_replaced());
+  CHECK(all_rows(file.writer()).size() == 1001);
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a failed copy is removed, and the vacuum goes on") {
+  SUBCASE("it cannot grow") {
+    begin_copy();
+    file.writer().truncate_write_ahead();
+    ::rlimit before{};
+    REQUIRE(::getrlimit(RLIMIT_FSIZE, &before) == 0);
+    const ::rlimit low{5 << 20, before.rlim_max};
+    const auto handler = std::signal(SIGXFSZ, SIG_IGN);
+    REQUIRE(::setrlimit(RLIMIT_FSIZE, &low) == 0);
+    CHECK_NOTHROW((void)vacuum.step());
+    ::setrlimit(RLIMIT_FSIZE, &before);
+    std::signal(SIGXFSZ, handler);
+    CHECK_FALSE(has_copy());
+  }
+  SUBCASE("somebody deletes it") {
+    begin_copy();
+    std::filesystem::remove(path + "-vacuum");
+  }
+  check_finishes();
+  CHECK(all_rows(file.writer()).size() == 1000);
+}
+
+TEST_CASE("a start removes the copy that a crash has left") {
+  const TempDir dir;
+  REQUIRE(Descriptor::open(dir.file("table.db-vacuum"), O_WRONLY | O_CREAT).is_open());
+  const BackendFile file{options_for(dir.file("table.db"))};
+  CHECK_FALSE(std::filesystem::exists(dir.file("table.db-vacuum")));
+}

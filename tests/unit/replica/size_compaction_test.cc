@@ -1,0 +1,356 @@
+// --auto-compaction-mode=size: the rule, the walk that measures the history, and writes that wait.
+#include "server/replica/storage/size_compaction.h"
+
+#include <doctest/doctest.h>
+
+#include "common/rng.h"
+#include "server/replica/base/errors.h"
+#include "server/replica/storage/history_walk.h"
+#include "tests/unit/common/test_seed.h"
+#include "tests/unit/replica/hand_member.h"
+
+using namespace quorate;
+using namespace quorate::replica;
+using namespace quorate::replica::testing;
+
+namespace {
+
+// Each of the revisions from 2 on makes one unit obsolete.
+HistorySizes even_history(std::int64_t units, std::int64_t unit_bytes = 1) {
+  HistorySizes history{Revision{units + 1}};
+  for (std::int64_t each = 2; each <= units + 1; ++each) history.add(Revision{each}, unit_bytes);
+  return history;
+}
+
+SizeDecision decide_for_quota(const LimitUse& quota, const HistorySizes& history) {
+  return decide_by_size({.quota = quota}, {history, history});
+}
+
+std::int64_t compacts_at(std::int64_t live, std::int64_t history, std::int64_t wanted = 0) {
+  const SizeDecision decision =
+      decide_for_quota({100, live + history, wanted}, even_history(history));
+  return decision.compact_at.value_or(Revision{}).value();
+}
+
+constexpr std::int64_t kMegabyte = 1'000'000;
+
+// The megabytes of history that one limit of 100 MB drops.
+std::int64_t dropped_for(LimitUse StoreUse::*limit, std::int64_t live, std::int64_t history) {
+  StoreUse use;
+  use.*limit = {100 * kMegabyte, (live + history) * kMegabyte};
+  const HistorySizes sizes = even_history(history, kMegabyte);
+  return decide_by_size(use, {sizes, sizes}).compact_at.value_or(Revision{1}).value() - 1;
+}
+
+HistoryWalk walk_all(const mvcc::KeyIndex& index, Revision compacted, std::size_t sample_rows_max) {
+  HistoryWalk walk{index.last_revision(), compacted, sample_rows_max};
+  while (!walk.advance(index)) {
+  }
+  return walk;
+}
+
+template <class SizeOf>
+MeasuredHistory measured_by(HistoryWalk walk, SizeOf size_of) {
+  const auto read = [&](std::span<const RowNumber> rows) {
+    std::vector<std::uint32_t> sizes;
+    for (const RowNumber row : rows) sizes.push_back(size_of(row.value()));
+    return Result<std::vector<std::uint32_t>>{std::move(sizes)};
+  };
+  return *walk.measure(read, 0);
+}
+
+class FullMember : public HandMember {
+ public:
+  FullMember() : HandMember{by_size()} {
+    run();
+    put("old", "value");
+    run();
+    tick();
+    run();
+    use(kQuota);
+  }
+  void use(std::int64_t bytes) { replica->set_backend_size({.used_bytes = bytes}); }
+  [[nodiscard]] bool has_alarm() const {
+    return replica->state().alarms().is_raised(etcdserverpb::NOSPACE);
+  }
+
+  static constexpr std::int64_t kQuota = 100'000;
+
+ private:
+  static Options by_size() {
+    Options options = HandMember{}.options;
+    options.config.quota_bytes = kQuota;
+    options.config.compacts_by_size = true;
+    return options;
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a compaction is due at three quarters, if the history takes as much as is free") {
+  CHECK(compacts_at(44, 30) == 0);
+  CHECK(compacts_at(45, 30) == 16);  // 15 of 30 bytes
+  CHECK(compacts_at(80, 9) == 0);
+  CHECK(compacts_at(80, 10) == 6);
+}
+
+TEST_CASE("no compaction runs for nothing") {
+  CHECK(compacts_at(99, 0) == 0);
+  CHECK(compacts_at(100, 20) == 0);
+  CHECK(compacts_at(90, 8, 10) == 0);
+  CHECK(decide_for_quota({100, 98, 10}, even_history(8)).capacity_bytes == 10);
+}
+
+TEST_CASE("for memory and disk, a compaction is due once the history takes as much as is free") {
+  for (const auto limit : {&StoreUse::memory, &StoreUse::disk}) {
+    CHECK(dropped_for(limit, 0, 49) == 0);
+    CHECK(dropped_for(limit, 0, 50) == 25);
+    CHECK(dropped_for(limit, 60, 19) == 0);
+    CHECK(dropped_for(limit, 60, 20) == 10);
+  }
+}
+
+TEST_CASE("history stays if dropping it cannot relieve the memory or the disk") {
+  CHECK(dropped_for(&StoreUse::disk, 110, 30) == 0);
+  CHECK(dropped_for(&StoreUse::disk, 90, 30) == 21);
+  CHECK(dropped_for(&StoreUse::memory, 110, 12) == 0);
+  CHECK(dropped_for(&StoreUse::memory, 110, 14) == 7);  // or it would grow without a bound
+}
+
+TEST_CASE("the tightest limit is the first at which a compaction is due") {
+  const auto mb = [](std::int64_t limit, std::int64_t used) {
+    return LimitUse{limit * kMegabyte, used * kMegabyte};
+  };
+  CHECK(StoreUse{mb(100, 60), mb(100, 30), mb(200, 60)}.tightest() == Limit::quota);
+  CHECK(StoreUse{mb(100, 60), mb(100, 45), mb(200, 60)}.tightest() == Limit::memory);
+  CHECK(StoreUse{mb(100, 60), mb(100, 30), mb(140, 60)}.tightest() == Limit::disk);
+  CHECK(StoreUse{mb(100, 60), mb(100, 30), mb(-5, 60)}.tightest() == Limit::disk);
+  const StoreUse empty{mb(2000, 0), {100 * kMegabyte, 200}, {9000 * kMegabyte, 65'536}};
+  CHECK(empty.tightest() == Limit::quota);
+}
+
+TEST_CASE("history goes before NOSPACE if a repack or an estimate's error may free the rest") {
+  const HistorySizes sizes = even_history(10, kMegabyte);
+  StoreUse use{.quota = {100 * kMegabyte, 111 * kMegabyte, 1}};
+  CHECK_FALSE(decide_by_size(use, {sizes, sizes}).compact_at);
+  CHECK(decide_by_size(use, {sizes, sizes, true}).compact_at == sizes.newest());
+  use.gap_bytes = 2 * kMegabyte;
+  CHECK(decide_by_size(use, {sizes, sizes}).compact_at == sizes.newest());
+  CHECK(decide_by_size(use, {sizes, sizes}).capacity_bytes == kMegabyte);
+}
+
+TEST_CASE("a write that waits gets more than half of the history if it needs more") {
+  CHECK(compacts_at(80, 20, 5) == 11);
+  CHECK(compacts_at(80, 20, 19) == 21);
+}
+
+TEST_CASE("a large delete stays until newer history or a write needs its space") {
+  const auto at = [](std::int64_t older, std::int64_t newer, std::int64_t wanted) {
+    HistorySizes history{Revision{4}};
+    if (older > 0) history.add(Revision{2}, older);
+    history.add(Revision{3}, 60);
+    if (newer > 0) history.add(Revision{4}, newer);
+    const LimitUse use{100, 10 + history.bytes(), wanted};
+    return decide_for_quota(use, history).compact_at.value_or(Revision{}).value();
+  };
+  CHECK(at(20, 1, 0) == 2);
+  CHECK(at(1, 10, 0) == 0);
+  CHECK(at(0, 25, 0) == 3);
+  CHECK(at(20, 1, 10) == 2);
+  CHECK(at(1, 10, 25) == 3);
+}
+
+TEST_CASE("one write passes if only the newest revision's tombstones are in its way") {
+  HistorySizes history{Revision{2}};
+  history.add(Revision{3}, 99);
+  const MeasuredHistory compacted{history, history, false, Revision{2}};
+  const SizeDecision decision = decide_by_size({.quota = {100, 101, 5}}, compacted);
+  CHECK(decision.admits_one);
+  CHECK_FALSE(decision.compact_at);
+  CHECK_FALSE(decision.is_mostly_live);
+  CHECK_FALSE(decide_by_size({.quota = {100, 101, 0}}, compacted).admits_one);
+  CHECK(decide_for_quota({100, 101, 5}, history).compact_at == Revision{2});
+}
+
+TEST_CASE("live data is the cause from half of the quota on") {
+  CHECK_FALSE(decide_for_quota({100, 90, 0}, even_history(41)).is_mostly_live);
+  CHECK(decide_for_quota({100, 90, 0}, even_history(40)).is_mostly_live);
+}
+
+TEST_CASE("a burst of large values after a million small revisions is split") {
+  HistorySizes history{Revision{1'000'100}};
+  for (std::int64_t each = 2; each <= 1'000'000; each += 1000) history.add(Revision{each}, 1);
+  for (std::int64_t each = 1; each <= 100; ++each) history.add(Revision{1'000'000 + each}, 1 << 20);
+  const std::int64_t at = history.cuts_around(50 << 20).second.at.value();
+  CHECK(at >= 1'000'050);
+  CHECK(at <= 1'000'054);
+}
+
+// The hot key has more changes than a slice, and transactions change a key twice.
+TEST_CASE("the walk tells for each revision exactly the rows that its compaction drops") {
+  for (const std::uint64_t seed : test_seeds(3)) {
+    INFO("again: QUORATE_SEED=", seed, " replica_test -tc='the walk tells*'");
+    Rng rng{seed};
+    mvcc::KeyIndex index;
+    Revision revision{2};
+    for (RowNumber row{1}; row.value() < 40'000;) {
+      const std::string key = rng.chance(1, 2) ? "hot" : std::to_string(rng.below(3000));
+      if (!rng.chance(1, 4) || !index.remove(key, revision, row)) index.put(key, revision, row);
+      row = row.next();
+      if (rng.chance(2, 3)) revision = revision.next();
+    }
+    for (Revision compacted{-1}; compacted < index.last_revision();) {
+      const Revision at =
+          std::min(index.last_revision(), Revision{compacted.value() + rng.between(2, 9000)});
+      std::vector<RowNumber> foretold;
+      const HistoryWalk walk = walk_all(index, compacted, SIZE_MAX);
+      for (const ObsoleteRow& each : walk.sample()) {
+        if (each.dropped_at <= at) foretold.push_back(each.row);
+      }
+      std::ranges::sort(foretold);
+      mvcc::RowSet dropped;
+      REQUIRE_FALSE(index.compact_slice("", at, SIZE_MAX, dropped));
+      REQUIRE((foretold == dropped.take_first(dropped.size())));
+      compacted = at;
+    }
+  }
+}
+
+TEST_CASE("a small sample measures a long history, also of periodic writes or with a burst") {
+  mvcc::KeyIndex index;
+  for (std::int64_t row = 1; row <= 200'000; ++row) {
+    index.put(std::to_string(row % 64), Revision{row + 1}, RowNumber{row});
+  }
+  const HistoryWalk whole = walk_all(index, Revision{-1}, SIZE_MAX);
+  const HistoryWalk sampled = walk_all(index, Revision{-1}, 4096);
+  CHECK(sampled.sample().size() <= 4096);
+  const auto ratio = [&](auto size_of) {
+    return static_cast<double>(measured_by(sampled, size_of).in_file.bytes()) /
+           static_cast<double>(measured_by(whole, size_of).in_file.bytes());
+  };
+  const auto about_one = doctest::Approx{1}.epsilon(0.1);
+  CHECK(ratio([](std::int64_t row) { return row % 16 == 0 ? 5000U : 20U; }) == about_one);
+  CHECK(ratio([](std::int64_t row) { return row > 198'000 ? 100'000U : 20U; }) == about_one);
+  const std::int64_t chosen = sampled.sample().front().row.value();
+  CHECK(ratio([&](std::int64_t row) { return row == chosen ? 500'000U : 20U; }) < 1.5);
+}
+
+TEST_CASE("the walk tells how much memory a compaction frees") {
+  for (const std::size_t key_bytes : {10U, 100U, 2000U}) {
+    INFO("key_bytes=", key_bytes);
+    mvcc::KeyIndex index;
+    Rng rng{1};
+    for (std::int64_t row = 1; row < 10'000; row += 2) {
+      std::string key = "/jobs/" + std::to_string(rng.below(1'000'000'000));
+      key.resize(std::max(key.size(), key_bytes));
+      index.put(key, Revision{row + 1}, RowNumber{row});
+      index.remove(key, Revision{row + 2}, RowNumber{row + 1});
+    }
+    const auto history = measured_by(walk_all(index, Revision{-1}, 1000), [](auto) { return 0U; });
+    CHECK(static_cast<double>(history.in_memory.bytes()) ==
+          doctest::Approx{static_cast<double>(index.memory_bytes())}.epsilon(0.15));
+  }
+}
+
+TEST_CASE("a large delete stays undoable until a later write needs its space") {
+  mvcc::KeyIndex index;
+  const auto key = [](std::int64_t number) { return std::to_string(number); };
+  for (std::int64_t row = 1; row <= 1000; ++row) index.put(key(row), Revision{2}, RowNumber{row});
+  for (std::int64_t row = 1; row <= 1000; ++row) {
+    index.remove(key(row), Revision{3}, RowNumber{1000 + row});
+  }
+  const auto compaction_with = [&](std::int64_t free_bytes) {
+    const auto used = static_cast<std::int64_t>(index.memory_bytes());
+    const auto walk = walk_all(index, Revision{-1}, SIZE_MAX);
+    const MeasuredHistory history = measured_by(walk, [](auto) { return 0U; });
+    return decide_by_size({.memory = {used + free_bytes, used}}, history).compact_at;
+  };
+  CHECK_FALSE(compaction_with(-1000));
+  // In the file, the tombstones take as much as these values.
+  const auto in_file =
+      measured_by(walk_all(index, Revision{-1}, SIZE_MAX), [](auto) { return 0U; });
+  const std::int64_t bytes = in_file.in_file.bytes();
+  CHECK_FALSE(decide_by_size({.quota = {bytes + 1000, bytes}}, in_file).compact_at);
+  index.put("later", Revision{4}, RowNumber{2001});
+  CHECK_FALSE(compaction_with(1000));
+  CHECK(compaction_with(-1000) == Revision{4});
+}
+
+TEST_CASE("gaps count against the quota only if they are too small for a repack") {
+  FullMember member;
+  member.replica->set_backend_size({.used_bytes = 150'000, .gap_bytes = 70'000});
+  CHECK(member.replica->quota().has_space_for(1000));
+  member.replica->set_backend_size({.used_bytes = 100'000, .gap_bytes = 1500});
+  CHECK_FALSE(member.replica->quota().has_space_for(1000));
+}
+
+TEST_CASE("a write waits for the disk's next measurement, and fails only if that has no space") {
+  FullMember member;
+  member.use(0);
+  Quota& quota = member.replica->quota();
+  quota.set_disk_space(50'000);
+  const std::string value(10'000, 'v');
+  const auto first = member.put("first", value);
+  const auto second = member.put("second", value);
+  const auto third = member.put("third", value);
+  member.run();
+  CHECK(first->error() == "ok");
+  CHECK(second->error() == "none yet");
+  CHECK(quota.use().quota.wanted_bytes == 0);
+
+  quota.set_disk_space(50'000);
+  member.run();
+  CHECK(second->error() == "ok");
+  CHECK(third->error() == "none yet");
+
+  quota.set_disk_space(20'000);
+  CHECK(third->error() == no_disk_space().message);
+  CHECK(member.put("fourth", value)->error() == no_disk_space().message);
+  CHECK_FALSE(member.has_alarm());
+}
+
+TEST_CASE("writes beyond the quota wait in their order, and deletes pass them") {
+  FullMember member;
+  member.use(FullMember::kQuota - 1000);
+  const auto large = member.put("key", std::string(2000, 'v'));
+  const auto small = member.put("key", "later");
+  const auto removal = member.remove("old");
+  member.run_without_backend();
+  CHECK(large->error() == "none yet");
+  CHECK(small->error() == "none yet");
+  CHECK(removal->error() == "ok");
+  CHECK(member.replica->quota().use().quota.wanted_bytes > 2000);
+
+  member.use(0);
+  member.run();
+  REQUIRE(small->error() == "ok");
+  CHECK(large->revision() + 1 == small->revision());
+  CHECK_FALSE(member.has_alarm());
+}
+
+TEST_CASE("a write that has waited in vain, or lost its caller, is never applied") {
+  FullMember member;
+  const auto withdrawn = member.put("withdrawn", "value");
+  member.replica->proposer().withdraw(member.replica->proposer().last_proposed());
+  const auto late = member.put("late", "value");
+  member.clock.advance(member.options.config.request_timeout());
+  member.run_without_backend();
+  CHECK(withdrawn->is_there());
+  CHECK(late->error() == "etcdserver: request timed out");
+
+  member.use(0);
+  member.run();
+  CHECK(member.read_all() == "old=value@2");
+}
+
+TEST_CASE("a write that no compaction can help raises the alarm, and ends the others' wait") {
+  FullMember member;
+  const auto large = member.put("large", std::string(2000, 'v'));
+  const auto small = member.put("small", "v");
+  member.replica->quota().refuse_waiting(2000);
+  CHECK(small->error() == "none yet");
+  member.run();
+  CHECK(large->error() == "etcdserver: mvcc: database space exceeded");
+  CHECK(small->error() == "etcdserver: mvcc: database space exceeded");
+  CHECK(member.has_alarm());
+}

@@ -3,10 +3,10 @@
 
     test_plan.py BUILD TIER [ARGUMENT...]
 
-The arguments are those of `meson test`. Unless they select tests, TIER does: "commit" is the run
-before each commit, "rest" is "all" without it, and "unit" starts no server. Prints four lines: the
-tests to add to the arguments, their ninja targets, the functions of setup.sh that they need, and
-the number of tests that the tier leaves out.
+The arguments are those of `meson test`. Unless they select tests, TIER does: it is the suite
+"quick" or "slow", "all" for both, or "unit" for the C++ tests that start no server. Prints four
+lines: the tests to add to the arguments, their ninja targets, the functions of setup.sh that they
+need, and the number of tests that the tier leaves out.
 """
 
 import argparse
@@ -18,20 +18,6 @@ from fnmatch import fnmatch
 from pathlib import Path
 from typing import Any
 
-# Before each commit, these run besides the unit tests and the simulations.
-COMMIT_TESTS = {
-    "conformance",  # the comparison with etcd
-    "readme",
-    "etcd3_quorate",  # gRPC
-    "curl_quorate",  # the JSON gateway
-    "curl_v2_quorate",
-    "ctl_comforts",
-    "ctl_recipes",  # keys, backup and restore with mTLS
-    "cluster",  # kills a leader
-    "restoring",
-    "kube_samples",
-    "lint", "release_check", "summary", "test_plan",
-}
 # Programs that Debian's build and test packages do not have, and the tests that run them.
 PROGRAMS = {
     "npm_clients": ["npm_etcd3_*", "revoked_clients"],
@@ -48,16 +34,18 @@ PROGRAMS = {
 @dataclass
 class Test:
     name: str
+    suites: list[str]
     targets: list[str]
     program: Path | None  # of a test in C++
 
     @property
     def is_unit(self) -> bool:
-        return self.program is not None and self.program.parent.name != "system"
+        return self.program is not None and "server/quorate" not in self.targets
 
-    @property
-    def is_in_commit_tier(self) -> bool:
-        return self.name in COMMIT_TESTS or (self.is_unit and not self.name.endswith("_fuzz"))
+    def is_in(self, tier: str) -> bool:
+        if tier == "unit":
+            return self.is_unit and "etcd" not in self.name
+        return tier == "all" or f"quorate:{tier}" in self.suites
 
 
 def selection_in(arguments: list[str]) -> tuple[list[str], bool]:
@@ -79,8 +67,8 @@ def introspect(build: Path, kind: str) -> Any:
 
 def selected_by(build: Path, arguments: list[str]) -> list[Test]:
     """Asks Meson, so that all its options keep their meaning."""
-    done = subprocess.run(["meson", "test", "-C", build, "--no-rebuild", "--list", *arguments],
-                          stdout=subprocess.PIPE, text=True, check=False)
+    done = subprocess.run(["meson", "test", "-C", build, "--no-rebuild", "--setup=all", "--list",
+                           *arguments], stdout=subprocess.PIPE, text=True, check=False)
     if done.returncode > 1:  # 1: no test fits
         sys.exit(done.returncode)
     names = {line.split(" / ")[-1] for line in done.stdout.splitlines()}
@@ -91,7 +79,8 @@ def selected_by(build: Path, arguments: list[str]) -> list[Test]:
         # In a cross build, the emulator may come before the program.
         program = next((Path(word) for word in test["cmd"][:2] if word.endswith("_test")), None)
         if test["name"] in names:
-            tests.append(Test(test["name"], [files[each] for each in test["depends"]], program))
+            targets = [files[each] for each in test["depends"]]
+            tests.append(Test(test["name"], test["suite"], targets, program))
     return tests
 
 
@@ -116,12 +105,8 @@ def main() -> int:
               "usual tests. The others need --suite on-demand or --benchmark, also for --list.",
               file=sys.stderr)
         return 2
-    if tier != "all" and not is_selected:
-        tests = [test for test in tests if {
-            "commit": test.is_in_commit_tier,
-            "rest": not test.is_in_commit_tier,
-            "unit": test.is_unit and "etcd" not in test.name,
-        }[tier]]
+    if not is_selected:
+        tests = [test for test in tests if test.is_in(tier)]
     print(*(test.name for test in tests if tests != everything))
     print(*sorted({target for test in tests for target in test.targets}))
     print(*sorted({need for test in tests for need in needs_of(build, test)}))

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Summarises a test run: the slowest tests, then the output of the failed tests, then the counts.
 
-    test_summary.py build/release/meson-logs/testlog.json [--reports FOLDER] [--left-out COUNT]
+    test_summary.py testlog-all.json [--reports FOLDER] [--left-out COUNT]
 
 FOLDER has the reports of sanitizers. Each counts as a failed test.
 The last line counts as skipped both whole tests and the single cases that other tests skipped.
@@ -50,7 +50,7 @@ def print_failure(test: dict[str, Any]) -> None:
     print(f"\n{test['result']}: {short_name(test)}, status {test['returncode']}")
     lines = output_of(test).splitlines()
     if len(lines) > LINES_MAX:
-        print(f"    ... {len(lines) - LINES_MAX} lines more, in testlog.txt")
+        print(f"    ... {len(lines) - LINES_MAX} lines more, in testlog-all.txt")
     for line in lines[-LINES_MAX:]:
         print(f"    {line[:1000]}")
 

@@ -7,14 +7,20 @@ test_dep = declare_dependency(
   dependencies : [doctest_dep, precompiled_test_dep],
 )
 
-# What repeats other tests, or takes long and seldom fails:  scripts/test --suite on-demand
+# Every test names its tier as a suite:
+#   quick      runs before each commit, and needs only Debian's packages
+#   slow       runs in CI, and with scripts/test --all
+#   on-demand  repeats other tests, or takes long and seldom fails
 # The suite "release" measures memory or names the release build, so sanitized runs leave it out.
-add_test_setup(
-  'usual',
-  exclude_suites : is_sanitized ? ['on-demand', 'release'] : ['on-demand'],
-  env : {'PYTHONPATH' : meson.current_source_dir()},  # for tests/support
-  is_default : true,
-)
+foreach name, left_out : {'quick' : ['slow', 'on-demand'], 'all' : ['on-demand']}
+  add_test_setup(
+    name,
+    exclude_suites : left_out + (is_sanitized ? ['release'] : []),
+    env : {'PYTHONPATH' : meson.current_source_dir()},  # for tests/support
+    timeout_multiplier : 4,
+    is_default : name == 'quick',
+  )
+endforeach
 python = find_program('/usr/bin/python3')
 
 # The order in which the tests start; those not named here follow. A test reads its entry with

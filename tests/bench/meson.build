@@ -1,5 +1,5 @@
 # The arithmetic, tables and chart of scripts/bench.
-test('bench_figures', python, args : ['-B', files('figures_test.py')])
+test('bench_figures', python, args : ['-B', files('figures_test.py')], suite : 'slow')
 
 # Programs that measure; not part of the test run. See each file's first line.
 executable(

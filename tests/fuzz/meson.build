@@ -81,6 +81,7 @@ foreach name, parts : fuzz_tests
   test(
     name,
     executable(name + '_test', parts[0], dependencies : [test_dep, parts[1]]),
+    suite : 'slow',
     timeout : 300,
     kwargs : schedule.get(name, {}),
   )

@@ -59,7 +59,7 @@ def _run(rig: Tree, tree: Tree, log_name: str, *arguments: str) -> dict[str, Out
         results.unlink(missing_ok=True)
         done = run_logged(log_name, "meson", "test", "-C", rig.built, "--no-rebuild",
                           "--print-errorlogs", f"--timeout-multiplier={TIMEOUT_MULTIPLIER}",
-                          *arguments,
+                          "--suite=quorate:", *arguments,  # of every tier
                           MESON_TESTTHREADS=os.environ.get("MESON_TESTTHREADS", str(at_once)))
         tests = results.read_text().splitlines() if results.exists() else []
     if not tests:

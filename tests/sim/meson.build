@@ -57,17 +57,19 @@ foreach part : range(4)
     name,
     sim_test,
     args : ['--skip', (part * per_part).to_string(), '--seeds', per_part.to_string(), sim_steps],
-    suite : 'sim',
+    suite : ['quick', 'sim'],
     timeout : 120,
     kwargs : schedule.get(name, {}),
   )
 endforeach
 test(
   'sim_join', sim_test, args : ['--join', sim_seeds], timeout : 120,
+  suite : 'quick',
   kwargs : schedule.get('sim_join', {}),
 )
 test(
   'sim_raft', sim_test, args : ['--raft', sim_seeds], timeout : 120,
+  suite : 'quick',
   kwargs : schedule.get('sim_raft', {}),
 )
 test(
@@ -76,6 +78,7 @@ test(
   args : ['--sqlite', sim_is_slow ? sim_seeds : ['--seeds', '30']],
   # The power cuts are simulated, so no real disk has to sync.
   env : import('fs').is_dir('/dev/shm') ? {'TMPDIR': '/dev/shm'} : {},
+  suite : 'quick',
   timeout : 120,
   kwargs : schedule.get('sim_sqlite', {}),
 )
@@ -85,6 +88,7 @@ test(
     'sim_parts_test', 'parts_test.cc', 'joining/joiner_test.cc',
     dependencies : [test_dep, sim_dep, bootstrap_rules_dep],
   ),
+  suite : 'quick',
 )
 
 # An operator who makes mistakes with two clusters, against the decision of the start.
@@ -98,6 +102,7 @@ test(
     dependencies : [bootstrap_rules_dep, raft_dep],
   ),
   args : sim_is_slow ? ['--seeds', '10'] : [],
+  suite : 'quick',
   timeout : 120,
   kwargs : schedule.get('sim_mistakes', {}),
 )
@@ -112,6 +117,7 @@ test(
     dependencies : backup_dep,
   ),
   args : sim_is_slow ? ['--seeds', '5'] : [],
+  suite : 'quick',
   timeout : 120,
   kwargs : schedule.get('sim_uploads', {}),
 )
@@ -121,6 +127,7 @@ test(
   'sim_size',
   executable('size_sim_test', 'size_main.cc', cpp_args : warm_args, dependencies : replica_dep),
   args : sim_is_slow ? ['--seeds', '2'] : [],
+  suite : 'quick',
   timeout : 120,
 )
 
@@ -133,6 +140,7 @@ test(
     dependencies : bootstrap_rules_dep,
   ),
   args : sim_is_slow ? ['--seeds', '100'] : [],
+  suite : 'quick',
   timeout : 120,
   kwargs : schedule.get('sim_founding', {}),
 )

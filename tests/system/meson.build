@@ -12,9 +12,10 @@ watch_test = executable(
   'faults/watching/writing.cc',
   dependencies : [cli11_dep, grpc_client_dep, peers_dep, proto_dep],
 )
-test('watch_process', watch_test, args : [quorate], timeout : 300)
+test('watch_process', watch_test, args : [quorate], timeout : 300, suite : 'slow')
 test(
   'kill', kill_test, args : [quorate], timeout : 600,
+  suite : 'slow',
   kwargs : schedule.get('kill', {}),
 )
 
@@ -31,6 +32,7 @@ test(
     dependencies : [test_dep, boltfile_dep, http_client_dep, json_dep, peers_dep],
   ),
   depends : [quorate, quoratectl],
+  suite : 'slow',
   timeout : 600,
   kwargs : schedule.get('backup', {}),
 )
@@ -42,6 +44,7 @@ test(
     dependencies : [test_dep, peers_dep, sqlite_dep, wal_dep],
   ),
   depends : [quorate, quoratectl],
+  suite : 'slow',
   timeout : 120,
 )
 test(
@@ -52,6 +55,7 @@ test(
     dependencies : [test_dep, peers_dep],
   ),
   depends : [quorate, quoratectl],
+  suite : 'slow',
   timeout : 120,
 )
 test(
@@ -65,6 +69,7 @@ test(
     dependencies : [test_dep, auth_world_dep, grpc_client_dep, peers_dep, proto_dep],
   ),
   depends : [quorate, quoratectl, wal_dump],
+  suite : 'slow',
   timeout : 120,
 )
 
@@ -83,16 +88,16 @@ process_tests = {
   'backup/bucket_disk' : {'args' : with_ctl, 'timeout' : 180},
   'backup/bucket_loss' : {'args' : with_ctl, 'timeout' : 180},
   'backup/bucket_repair' : {'args' : with_ctl, 'timeout' : 300},
-  'backup/bucket_restore' : {'args' : with_ctl, 'timeout' : 300, 'suite' : 'release'},
+  'backup/bucket_restore' : {'args' : with_ctl, 'timeout' : 300, 'suite' : ['slow', 'release']},
   'backup/restore_disk' : {'args' : with_ctl},
   'backup/restore_point' : {'args' : with_ctl, 'timeout' : 180},
-  'backup/restoring' : {'args' : with_ctl, 'timeout' : 180},
+  'backup/restoring' : {'args' : with_ctl, 'timeout' : 180, 'suite' : 'quick'},
   'backup/runbooks' : {'args' : with_ctl, 'timeout' : 180},
   'backup/snapshot_files' : {'args' : with_ctl, 'timeout' : 180},
-  'backup/snapshot_memory' : {'args' : with_ctl, 'suite' : 'release'},
-  'backup/steady' : {'args' : with_ctl, 'suite' : 'release'},
+  'backup/snapshot_memory' : {'args' : with_ctl, 'suite' : ['slow', 'release']},
+  'backup/steady' : {'args' : with_ctl, 'suite' : ['slow', 'release']},
   'cluster/catch_up' : {'timeout' : 180},
-  'cluster/cluster' : {},
+  'cluster/cluster' : {'suite' : 'quick'},
   'cluster/cluster_faults' : {'timeout' : 300},
   'cluster/cluster_v2' : {'args' : with_ctl},
   'cluster/corrupt' : {},
@@ -117,7 +122,7 @@ process_tests = {
   'failover/refused_links' : {'timeout' : 300},
   'failover/waiting_beside_etcd' : {'timeout' : 180},
   'failover/waiting_requests' : {'timeout' : 180},
-  'faults/beside' : {'timeout' : 300, 'suite' : 'release'},
+  'faults/beside' : {'timeout' : 300, 'suite' : ['slow', 'release']},
   'faults/directory_sync' : {},
   'faults/full_disk' : {'args' : with_ctl, 'timeout' : 300},
   'faults/own_disk' : {'timeout' : 300},
@@ -125,9 +130,9 @@ process_tests = {
   'faults/stalled_disk' : {'args' : with_ctl},
   'faults/v2_faults' : {'args' : with_ctl, 'timeout' : 180},
   'faults/wrong_files' : {'timeout' : 300},
-  'cluster/large_history' : {'timeout' : 180, 'suite' : 'release'},
-  'cluster/distant_member' : {'timeout' : 180, 'suite' : 'release'},
-  'cluster/slow_link' : {'timeout' : 300, 'suite' : 'release'},
+  'cluster/large_history' : {'timeout' : 180, 'suite' : ['slow', 'release']},
+  'cluster/distant_member' : {'timeout' : 180, 'suite' : ['slow', 'release']},
+  'cluster/slow_link' : {'timeout' : 300, 'suite' : ['slow', 'release']},
   'faults/flipped_bit' : {'args' : with_ctl},
   'healing/auto_promote' : {'timeout' : 180},
   'healing/join' : {'timeout' : 300},
@@ -160,7 +165,9 @@ process_tests = {
   'limits/large_requests' : {},
   'limits/last_bytes' : {},
   'limits/history_limits' : {'args' : with_ctl, 'timeout' : 180},
-  'limits/long_responses' : {'name' : 'long_answers', 'timeout' : 180, 'suite' : 'release'},
+  'limits/long_responses' : {
+    'name' : 'long_answers', 'timeout' : 180, 'suite' : ['slow', 'release'],
+  },
   'limits/many_keep_alives' : {'timeout' : 180},
   'limits/members_first' : {},
   'limits/repack' : {'args' : with_ctl, 'timeout' : 180},
@@ -202,7 +209,7 @@ foreach path, options : process_tests
     name,
     python,
     args : ['-B', files(path + '_test.py'), '--server', quorate] + options.get('args', []),
-    suite : options.get('suite', []),
+    suite : options.get('suite', 'slow'),
     timeout : options.get('timeout', 120),
     kwargs : schedule.get(name, {}),
   )
@@ -217,7 +224,7 @@ foreach name, options : sweeps
     python,
     args : ['-B', files('faults/corruption_sweep_test.py'), '--server', quorate] + with_ctl
       + ['--pages', options['pages']],
-    suite : options.get('suite', []),
+    suite : options.get('suite', 'slow'),
     timeout : options['timeout'],
     kwargs : schedule.get(name, {}),
   )
@@ -229,6 +236,7 @@ foreach protocol : ['2', '3']
     args : [
       '-B', files('healing/discovery_service_test.py'), '--server', quorate, 'V' + protocol,
     ],
+    suite : 'slow',
     timeout : 300,
     kwargs : schedule.get('discovery_v' + protocol, {}),
   )
@@ -238,6 +246,7 @@ foreach name, part : {'start' : 'AtTheStart', 'running' : 'WhileRunning', 'refus
     'repair_' + name,
     python,
     args : ['-B', files('healing/repair_test.py'), '--server', quorate] + with_ctl + [part],
+    suite : 'slow',
     timeout : 300,
     kwargs : schedule.get('repair_' + name, {}),
   )
@@ -247,6 +256,7 @@ foreach name, part : {'uploads' : 'Uploads', 'keeping' : 'Keeping', 'faults' : '
     'bucket_' + name,
     python,
     args : ['-B', files('backup/bucket_test.py'), '--server', quorate] + with_ctl + [part],
+    suite : 'slow',
     timeout : 180,
     kwargs : schedule.get('bucket_' + name, {}),
   )

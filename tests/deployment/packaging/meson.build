@@ -7,13 +7,14 @@ test(
   ],
   depends : installed,
   timeout : 120,
-  suite : 'release',
+  suite : ['slow', 'release'],
 )
 
 test(
   'image_swap',
   python,
   args : ['-B', files('image_swap_test.py'), '--server', quorate] + with_ctl,
+  suite : 'slow',
   timeout : 300,
 )
 
@@ -21,12 +22,14 @@ test(
   'chart',
   python,
   args : ['-B', files('chart_test.py'), '--server', quorate],
+  suite : 'slow',
   timeout : 120,
 )
 test(
   'chart-upgrade',
   python,
   args : ['-B', files('chart_upgrade_test.py')],
+  suite : 'slow',
   timeout : 120,
 )
 
@@ -53,6 +56,7 @@ test(
   'alerts',
   python,
   args : ['-B', files('alerts_test.py'), '--server', quorate],
+  suite : 'slow',
   timeout : 120,
 )
 test(

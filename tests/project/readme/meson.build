@@ -7,14 +7,14 @@ page_args = [
   '--program', quoratectl,
   '--program', wal_dump,
 ]
-test('readme', python, args : [page_args, 'README.md'], timeout : 120, suite : 'release')
+test('readme', python, args : [page_args, 'README.md'], timeout : 120, suite : ['quick', 'release'])
 test(
   'manual',
   python,
   args : page_args,
   depends : [kill_test, sim_test, watch_test],  # named on these pages
   timeout : 300,
-  suite : 'release',
+  suite : ['slow', 'release'],
   kwargs : schedule.get('manual', {}),
 )
 
@@ -24,7 +24,7 @@ foreach name, language : {'python_etcd3_page': 'python', 'npm_etcd3_page': 'js'}
     name,
     python,
     args : ['-B', files('programs_test.py'), '--server', quorate, '--language', language],
-    suite : 'clients',
+    suite : ['slow', 'clients'],
     timeout : 180,
   )
 endforeach

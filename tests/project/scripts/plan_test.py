@@ -24,33 +24,39 @@ def plan(*arguments):
 
 class Plan(unittest.TestCase):
     def test_the_two_tiers_make_up_all_tests(self):
-        commit, _, needs, left_out = plan("commit")
-        rest = plan("rest")[0]
+        quick, _, needs, left_out = plan("quick")
+        slow = plan("slow")[0]
         self.assertEqual(needs, {"need_clients"})  # only Debian's packages
-        self.assertEqual(left_out, len(rest))
-        self.assertFalse(commit & rest)
-        self.assertLessEqual({"raft", "sim_1", "conformance"}, commit)
+        self.assertEqual(left_out, len(slow))
+        self.assertFalse(quick & slow)
+        self.assertLessEqual({"raft", "sim_1", "conformance"}, quick)
         # A sanitized build leaves out the suite "release".
         self.assertLessEqual({name for name, suites in SUITES.items()
                               if not {"quorate:on-demand", "quorate:release"} & set(suites)},
-                             commit | rest)
+                             quick | slow)
 
-    def test_the_commit_tier_names_existing_tests(self):
-        self.assertLessEqual(test_plan.COMMIT_TESTS, set(SUITES))
+    def test_every_test_names_one_tier(self):
+        tiers = {"quorate:quick", "quorate:slow", "quorate:on-demand"}
+        self.assertEqual([name for name in SUITES if len(tiers & set(SUITES[name])) != 1], [])
+
+    def test_plain_meson_runs_the_quick_tier(self):
+        listed = subprocess.check_output(["meson", "test", "-C", BUILD, "--no-rebuild", "--list"],
+                                         text=True)
+        self.assertEqual({line.split(" / ")[-1] for line in listed.splitlines()}, plan("quick")[0])
 
     def test_a_unit_test_needs_only_its_program(self):
-        self.assertEqual(plan("commit", "raft"), (set(), {"tests/unit/raft/raft_test"}, set(), 0))
+        self.assertEqual(plan("quick", "raft"), (set(), {"tests/unit/raft/raft_test"}, set(), 0))
 
     def test_a_test_gets_the_programs_that_it_runs(self):
-        self.assertEqual(plan("commit", "watch_etcd")[2], {"need_clients"})
-        self.assertEqual(plan("commit", "ui_keys")[1:3],
+        self.assertEqual(plan("quick", "watch_etcd")[2], {"need_clients"})
+        self.assertEqual(plan("quick", "ui_keys")[1:3],
                          ({"server/quorate"}, {"need_clients", "need_chromium"}))
 
     def test_an_option_does_not_enlarge_the_run(self):
-        self.assertEqual(plan("commit", "--repeat", "2", "--no-suite", "ui")[0], plan("commit")[0])
+        self.assertEqual(plan("quick", "--repeat", "2", "--no-suite", "ui")[0], plan("quick")[0])
 
     def test_an_unknown_name_is_an_error(self):
-        done = subprocess.run([test_plan.__file__, BUILD, "commit", "raft", "wla"],
+        done = subprocess.run([test_plan.__file__, BUILD, "quick", "raft", "wla"],
                               capture_output=True, text=True, check=False)
         self.assertEqual((done.returncode, done.stdout), (2, ""))
         self.assertIn("No such test: wla.", done.stderr)

@@ -4,7 +4,7 @@ foreach compaction : ['size', 'client']
     'age_' + compaction,
     python,
     args : [age_args, '--megabytes=8', '--quotas=25', '--compaction=' + compaction],
-    suite : 'release',
+    suite : ['slow', 'release'],
     timeout : 600,
   )
 endforeach

@@ -4,7 +4,7 @@ test(
   'overload',
   python,
   args : ['-B', files('run.py'), overload_args],
-  suite : 'release',
+  suite : ['slow', 'release'],
   timeout : 600,
 )
 test(
@@ -23,5 +23,6 @@ test(
     'simulation/promises_test.cc',
     dependencies : [test_dep, http_server_dep, net_dep],
   ),
+  suite : 'quick',
   timeout : 900,
 )

@@ -4,7 +4,7 @@ test(
   'soak',
   python,
   args : soak_args + ['--minutes', '0.5', '--seed', '11'],
-  suite : 'release',
+  suite : ['slow', 'release'],
   timeout : 900,
   kwargs : schedule.get('soak', {}),
 )

@@ -5,12 +5,13 @@ foreach client : [
   'curl', 'curl_v2', 'etcd3', 'etcd3gw', 'etcdctl', 'etcdctl_v2', 'npm_etcd3', 'python_etcd', 'tls',
   'websocket',
 ]
+  tier = client in ['curl', 'curl_v2', 'etcd3'] ? 'quick' : 'slow'
   foreach name, server : servers
     test(
       client + '_' + name,
       python,
       args : ['-B', files('with_' + client + '.py'), '--server', server],
-      suite : name == 'etcd' ? 'on-demand' : 'clients',
+      suite : name == 'etcd' ? 'on-demand' : [tier, 'clients'],
       timeout : 300,
     )
   endforeach

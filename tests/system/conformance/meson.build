@@ -7,6 +7,7 @@ test(
     '--quorate', quorate,
     '--generated', meson.current_build_dir() / 'generated',
   ],
+  suite : 'quick',
   timeout : 600,
   kwargs : schedule.get('conformance', {}),
 )

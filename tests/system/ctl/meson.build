@@ -2,6 +2,7 @@ test(
   'password_prompt',
   python,
   args : ['-B', files('password_prompt_test.py'), quoratectl],
+  suite : 'slow',
 )
 
 foreach name : [
@@ -11,6 +12,7 @@ foreach name : [
     'ctl_' + name,
     python,
     args : ['-B', files(name + '_test.py'), '--ctl', quoratectl, '--server', quorate],
+    suite : 'slow',
     timeout : 120,
     kwargs : schedule.get('ctl_' + name, {}),
   )
@@ -22,6 +24,7 @@ foreach name : ['copy', 'decode', 'edit', 'list', 'past', 'pattern', 'undo_note'
       'ctl_browse_' + name + suffix,
       python,
       args : ['-B', files('browse' / name + '_test.py'), '--ctl', quoratectl, server],
+      suite : 'slow',
       timeout : 300,
       kwargs : schedule.get('ctl_browse_' + name + suffix, {}),
     )
@@ -35,6 +38,7 @@ foreach name : ['condition', 'export', 'import', 'key_flags']
       'ctl_' + name + suffix,
       python,
       args : ['-B', files('transfer' / name + '_test.py'), '--ctl', quoratectl, server],
+      suite : 'slow',
       timeout : 180,
       kwargs : schedule.get('ctl_' + name + suffix, {}),
     )
@@ -49,6 +53,7 @@ foreach name : [
     'ctl_' + name,
     python,
     args : ['-B', files(name + '_test.py'), '--ctl', quoratectl, '--server', quorate],
+    suite : name in ['comforts', 'recipes'] ? 'quick' : 'slow',
     timeout : 180,
     kwargs : schedule.get('ctl_' + name, {}),
   )
@@ -59,6 +64,7 @@ test(
   'bucket_past',
   python,
   args : ['-B', files('bucket_past_test.py'), '--ctl', quoratectl, '--server', quorate],
+  suite : 'slow',
   timeout : 180,
 )
 
@@ -67,6 +73,7 @@ foreach name : ['lock', 'lock_contention']
     'ctl_' + name,
     python,
     args : ['-B', files(name + '_test.py'), '--ctl', quoratectl, '--server', quorate],
+    suite : 'slow',
     timeout : 300,
     kwargs : schedule.get('ctl_' + name, {}),
   )
@@ -93,6 +100,7 @@ foreach cases : [
     args : [
       '-B', files('compare.py'), '--ctl', quoratectl, files('compare' / cases + '.case'),
     ],
+    suite : 'slow',
     timeout : 300,
     kwargs : schedule.get('ctl_compare_' + cases, {}),
   )

@@ -8,7 +8,7 @@ foreach name : [
     args : [
       '-B', files(name + '_test.py'), '--server', quorate, name == 'findings' ? with_ctl : [],
     ],
-    suite : name == 'many_keys' ? ['ui', 'release'] : 'ui',
+    suite : name == 'many_keys' ? ['slow', 'ui', 'release'] : ['slow', 'ui'],
     timeout : 300,
     kwargs : schedule.get('ui_' + name, {}),
   )

@@ -27,6 +27,7 @@ test(
     'token_options_test.cc',
     dependencies : [test_dep, auth_world_dep],
   ),
+  suite : 'quick',
 )
 test(
   'auth_etcd',
@@ -34,5 +35,6 @@ test(
     'auth_etcd_test', 'etcd_test.cc',
     dependencies : [test_dep, auth_world_dep, boltfile_dep, grpc_client_dep, peers_dep],
   ),
+  suite : 'quick',
   timeout : 300,
 )

@@ -28,5 +28,11 @@ backend_test = executable(
   dependencies : [test_dep, boltfile_dep, event_loop_dep, sqlite_dep, backend_dep],
 )
 # The cases on checkpoints are a test of their own, because CI also runs them under TSan.
-test('backend', backend_test, args : ['--test-case-exclude=*checkpoint*'], timeout : 120)
-test('checkpoints', backend_test, args : ['--test-case=*checkpoint*'], timeout : 120)
+test(
+  'backend', backend_test, args : ['--test-case-exclude=*checkpoint*'], timeout : 120,
+  suite : 'quick',
+)
+test(
+  'checkpoints', backend_test, args : ['--test-case=*checkpoint*'], timeout : 120,
+  suite : 'quick',
+)

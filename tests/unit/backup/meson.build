@@ -17,4 +17,5 @@ test(
     dependencies : [test_dep, backup_dep, fake_disk_dep, backend_dep],
   ),
   env : {'TMPDIR' : '/dev/shm'},  # hundreds of syncs, which these tests do not need
+  suite : 'quick',
 )

@@ -13,6 +13,7 @@ test(
     'tree_shape_test.cc',
     dependencies : [test_dep, boltfile_dep, json_dep, peers_dep],
   ),
+  suite : 'quick',
   timeout : 300,
   kwargs : schedule.get('boltfile', {}),
 )

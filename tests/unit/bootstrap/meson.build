@@ -1,6 +1,7 @@
 test(
   'bootstrap_wire',
   executable('bootstrap_wire_test', 'wire_test.cc', dependencies : [test_dep, bootstrap_dep]),
+  suite : 'quick',
 )
 
 test(
@@ -10,6 +11,7 @@ test(
     cpp_args : '-DPROJECT_ROOT="@0@"'.format(meson.project_source_root()),
     dependencies : [test_dep, bootstrap_rules_dep],
   ),
+  suite : 'quick',
   timeout : 120,
 )
 

@@ -32,4 +32,5 @@ test(
     'worker_thread_test.cc',
     dependencies : [test_dep, common_dep, event_loop_dep, proto_dep],
   ),
+  suite : 'quick',
 )

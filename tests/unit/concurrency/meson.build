@@ -8,4 +8,5 @@ test(
     'queue_test.cc',
     dependencies : [test_dep, concurrency_dep],
   ),
+  suite : 'quick',
 )

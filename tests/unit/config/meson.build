@@ -22,6 +22,7 @@ test(
     cpp_args : '-DPROJECT_ROOT="@0@"'.format(meson.project_source_root()),
     dependencies : [test_dep, config_dep, peers_dep],
   ),
+  suite : 'quick',
   timeout : 120,
   kwargs : schedule.get('config', {}),
 )
@@ -29,11 +30,13 @@ test(
   'named_flags',
   python,
   args : ['-B', files('named_flags_test.py'), quorate, quoratectl],
+  suite : 'slow',
   timeout : 120,
 )
 test(
   'typed_input',
   python,
   args : ['-B', files('typed_input_test.py'), '--server', quorate, '--ctl', quoratectl],
+  suite : 'slow',
   timeout : 180,
 )

@@ -37,4 +37,5 @@ test(
     dependencies : [test_dep, ctl_dep, boltfile_dep, nghttp2_dep],
     override_options : 'unity_size=8',  # versions 2 and 3 have the same names
   ),
+  suite : 'quick',
 )

@@ -18,6 +18,7 @@ test(
     dependencies : [test_dep, datadir_dep, event_loop_dep],
   ),
   env : {'TMPDIR' : '/dev/shm'},  # thousands of syncs, which a killed process does not need
+  suite : 'quick',
   timeout : 120,
   kwargs : schedule.get('datadir', {}),
 )
@@ -37,6 +38,7 @@ test(
     ],
   ),
   env : {'TMPDIR' : '/dev/shm'},  # thousands of syncs, which a killed process does not need
+  suite : 'quick',
   timeout : 600,
   kwargs : schedule.get('etcd_directory', {}),
 )

@@ -4,4 +4,5 @@ test(
     'dial_test', 'dialer_test.cc', 'stream_test.cc', 'tls_test.cc',
     dependencies : [test_dep, dial_dep],
   ),
+  suite : 'quick',
 )

@@ -9,4 +9,5 @@ test(
     'temp_file_test.cc',
     dependencies : [test_dep, backup_dep, bootstrap_dep, fake_disk_dep],
   ),
+  suite : 'quick',
 )

@@ -12,6 +12,7 @@ test(
     'status_test.cc',
     dependencies : [test_dep, grpc_client_dep, nghttp2_dep, peers_dep],
   ),
+  suite : 'quick',
 )
 test(
   'grpc_etcd',
@@ -19,5 +20,6 @@ test(
     'grpc_etcd_test', 'etcd_test.cc',
     dependencies : [test_dep, grpc_client_dep, peers_dep, proto_dep],
   ),
+  suite : 'quick',
   timeout : 120,
 )

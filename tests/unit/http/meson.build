@@ -9,4 +9,5 @@ test(
     'write_gate_test.cc',
     dependencies : [test_dep, http_dep, http_server_dep, net_dep, peers_dep],
   ),
+  suite : 'quick',
 )

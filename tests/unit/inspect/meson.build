@@ -6,4 +6,5 @@ test(
     'walks_test.cc',
     dependencies : [test_dep, inspect_dep],
   ),
+  suite : 'quick',
 )

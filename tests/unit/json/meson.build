@@ -12,4 +12,5 @@ test(
     'writer_reader_test.cc',
     dependencies : [test_dep, message_json_dep, proto_dep],
   ),
+  suite : 'quick',
 )

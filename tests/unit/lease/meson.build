@@ -13,5 +13,6 @@ test(
     'timer_wheel_test.cc',
     dependencies : [test_dep, boltfile_dep, lease_dep, peers_dep, proto_dep],
   ),
+  suite : 'quick',
   timeout : 120,
 )

@@ -10,4 +10,5 @@ test(
     'undialable_leader_test.cc',
     dependencies : [test_dep, membership_dep],
   ),
+  suite : 'quick',
 )

@@ -14,4 +14,5 @@ test(
     cpp_args : '-DGOLDEN_DIR="' + meson.current_source_dir() + '"',
     dependencies : [test_dep, metrics_dep, peers_dep],
   ),
+  suite : 'quick',
 )

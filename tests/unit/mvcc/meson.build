@@ -24,6 +24,7 @@ test(
     cpp_args : warm_args,  # the models are too slow without optimisation
     dependencies : [test_dep, mvcc_dep],
   ),
+  suite : 'quick',
   timeout : 120,
   kwargs : schedule.get('mvcc', {}),
 )

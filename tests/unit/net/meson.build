@@ -22,4 +22,5 @@ test(
     'wheel_clock_test.cc',
     dependencies : [test_dep, net_dep, peers_dep],
   ),
+  suite : 'quick',
 )

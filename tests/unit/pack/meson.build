@@ -1,1 +1,4 @@
-test('pack', executable('pack_test', 'unpacker_test.cc', dependencies : [test_dep, pack_dep]))
+test(
+  'pack', executable('pack_test', 'unpacker_test.cc', dependencies : [test_dep, pack_dep]),
+  suite : 'quick',
+)

@@ -12,6 +12,7 @@ test(
     'transport_test.cc',
     dependencies : [test_dep, peer_dep, peers_dep, proto_dep],
   ),
+  suite : 'quick',
 )
 test(
   'peer-etcd',
@@ -22,4 +23,5 @@ test(
     'member_lists_test.cc',
     dependencies : [test_dep, peer_dep, peers_dep],
   ),
+  suite : 'quick',
 )

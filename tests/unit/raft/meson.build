@@ -45,6 +45,7 @@ test(
     link_with : raft_cluster_lib,
     dependencies : [test_dep, raft_testing_dep],
   ),
+  suite : 'quick',
 )
 
 # Transcripts. After an intended change, run by hand with --rewrite.
@@ -59,6 +60,7 @@ test(
     dependencies : [doctest_dep, raft_testing_dep],
   ),
   args : [meson.project_source_root() / 'tests/unit/golden/raft'],
+  suite : 'quick',
 )
 
 executable('raft_step_bench', 'step_bench.cc', dependencies : raft_dep, build_by_default : false)

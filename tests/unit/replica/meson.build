@@ -50,4 +50,5 @@ test(
     'transfer_test.cc',
     dependencies : [test_dep, auth_world_dep, raft_testing_dep, replica_testing_dep],
   ),
+  suite : 'quick',
 )

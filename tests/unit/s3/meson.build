@@ -9,5 +9,6 @@ test(
     'temporary_credentials_test.cc',
     dependencies : [test_dep, s3_dep],
   ),
+  suite : 'quick',
   timeout : 120,
 )

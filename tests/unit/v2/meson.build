@@ -6,4 +6,5 @@ test(
     'key_request_test.cc',
     dependencies : [test_dep, v2_dep],
   ),
+  suite : 'quick',
 )

@@ -16,6 +16,7 @@ test(
     'watchers_test.cc',
     dependencies : [test_dep, v2store_dep, proto_dep],
   ),
+  suite : 'quick',
 )
 
 # Against a running etcd.
@@ -30,5 +31,6 @@ test(
     'etcd_watch_test.cc',
     dependencies : [test_dep, http_client_dep, v2store_dep, peers_dep, proto_dep],
   ),
+  suite : 'quick',
   timeout : 120,
 )

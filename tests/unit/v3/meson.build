@@ -19,4 +19,5 @@ test(
       test_dep, v3_dep, auth_world_dep, proto_dep, raft_testing_dep, replica_testing_dep, zlib_dep,
     ],
   ),
+  suite : 'quick',
 )

@@ -14,6 +14,7 @@ test(
     'workload.cc',
     dependencies : [test_dep, fake_disk_dep, wal_dump_dep],
   ),
+  suite : 'quick',
   timeout : 300,
   kwargs : schedule.get('wal', {}),
 )

@@ -12,6 +12,7 @@ test(
     'response_test.cc',
     dependencies : [test_dep, watch_dep, proto_dep],
   ),
+  suite : 'quick',
 )
 test(
   'watch_etcd',
@@ -22,5 +23,6 @@ test(
     'recorder.cc',
     dependencies : [test_dep, watch_dep, grpc_client_dep, peers_dep, proto_dep],
   ),
+  suite : 'quick',
   timeout : 120,
 )

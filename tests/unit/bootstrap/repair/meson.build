@@ -11,6 +11,7 @@ test(
     link_whole : repair_cases,
     dependencies : [test_dep, bootstrap_rules_dep, fake_disk_dep],
   ),
+  suite : 'quick',
   timeout : 120,
 )
 
@@ -29,5 +30,6 @@ test(
     link_whole : repair_cases,
     dependencies : [test_dep, bootstrap_rules_dep, fake_disk_dep],
   )],
+  suite : 'slow',
   timeout : 300,
 )

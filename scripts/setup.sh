@@ -299,6 +299,11 @@ need_chromium() {
   need chromium-headless-shell fonts-dejavu-core || echo "the console stays untested" >&2
 }
 
+# need_shells: for the tests of completion.
+need_shells() {
+  need fish zsh || echo "completion stays untested in fish and zsh" >&2
+}
+
 # npm_clients: the clients that tests take from npm, under build/npm; sets NODE_PATH. Without npm or
 # its registry these tests are skipped.
 npm_clients() {

@@ -24,6 +24,7 @@ PROGRAMS = {
     "object_store": ["alerts_fire", "bucket_*", "helm", "restore_point", "soak*"],
     "need_helm": ["chart*", "helm"],
     "need_chromium": ["ui_*"],
+    "need_shells": ["ctl_completion"],
     "need_patroni": ["patroni"],
     "need_virtual_machine": ["power*", "*_in_vm"],
     "need_kubelet": ["kubelet"],

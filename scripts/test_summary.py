@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Summarises a test run: the slowest tests, then the output of the failed tests, then the counts.
 
-    test_summary.py testlog-all.json [--reports FOLDER] [--left-out COUNT]
+    test_summary.py testlog-all.json [--reports FOLDER] [--left-out COUNT] [--allowed-skips FILE]
 
 FOLDER has the reports of sanitizers. Each counts as a failed test.
+With FILE, so does each test that skips something for a reason that FILE does not list.
 The last line counts as skipped both whole tests and the single cases that other tests skipped.
 """
 
@@ -11,10 +12,13 @@ import argparse
 import json
 import re
 import sys
+from collections import Counter
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
 PASSED = ("OK", "EXPECTEDFAIL")
+NO_REASON = "the test gives no reason"
 SLOWEST = 10
 LINES_MAX = 100  # of each failed test
 LEFT_OUT = """
@@ -32,12 +36,25 @@ def output_of(test: dict[str, Any]) -> str:
     return str(test.get("stdout", "") + test.get("stderr", ""))
 
 
-def count_skipped_cases(test: dict[str, Any]) -> int:
-    """C++ tests and plain scripts print "SKIPPED: reason" for a case. unittest prints a total."""
+def skips_of(test: dict[str, Any]) -> list[str]:
+    """Returns the reason of each skip. A test prints "skipped: reason" for itself or for a case."""
     output = output_of(test)
-    totals = re.findall(r"^OK \(skipped=(\d+)", output, re.MULTILINE)
-    singles = re.findall(r"(?:^|MESSAGE: )SKIPPED: ", output, re.MULTILINE)
-    return len(singles) + sum(map(int, totals))
+    reasons = re.findall(r"(?:^\.*|MESSAGE: )(?:skipped|SKIPPED): (.*)", output, re.MULTILINE)
+    if test["result"] == "SKIP":
+        return reasons[-1:] or [NO_REASON]
+    count = sum(map(int, re.findall(r"^OK \(skipped=(\d+)", output, re.MULTILINE)))
+    return reasons + [NO_REASON] * (count - len(reasons))
+
+
+def fail_unlisted_skips(tests: list[dict[str, Any]], allowed: Path) -> None:
+    lines = allowed.read_text(encoding="utf-8").splitlines()
+    patterns = [line for line in lines if line and not line.startswith("#")]
+    for test in tests:
+        skips = dict.fromkeys(f"{short_name(test)}: {reason}" for reason in skips_of(test))
+        unlisted = [skip for skip in skips if not any(fnmatchcase(skip, p) for p in patterns)]
+        if unlisted and test["result"] in (*PASSED, "SKIP"):
+            test.update(result="UNEXPECTED SKIP", stderr="", stdout="\n".join(
+                [*unlisted, f"Provide what is missing, or list the skip in {allowed}."]))
 
 
 def print_slowest(tests: list[dict[str, Any]]) -> None:
@@ -68,11 +85,14 @@ def main() -> int:
     parser.add_argument("log")
     parser.add_argument("--reports", type=Path)
     parser.add_argument("--left-out", type=int, default=0)
+    parser.add_argument("--allowed-skips", type=Path)
     args = parser.parse_args()
     with open(args.log, encoding="utf-8") as log:
         tests = [json.loads(line) for line in log]
     if len(tests) > SLOWEST:
         print_slowest(tests)
+    if args.allowed_skips:
+        fail_unlisted_skips(tests, args.allowed_skips)
     passed = [test for test in tests if test["result"] in PASSED]
     skipped = [test for test in tests if test["result"] == "SKIP"]
     failed = [test for test in tests if test not in passed and test not in skipped]
@@ -80,16 +100,16 @@ def main() -> int:
         failed += sanitizer_reports(args.reports)
     for test in failed:
         print_failure(test)
-    if skipped:
-        print(f"\nskipped: {', '.join(map(short_name, skipped))}")
-    cases = {short_name(test): count for test in passed if (count := count_skipped_cases(test))}
-    if cases:
-        print("\nskipped cases: " + ", ".join(f"{n} of {name}" for name, n in cases.items()))
+    skips = Counter(f"{short_name(test)}: {reason}"
+                    for test in skipped + passed for reason in skips_of(test))
+    if skips:
+        print("\nSkipped:")
+    for skip, count in sorted(skips.items()):
+        print(f"  {skip}" + (f" ({count} times)" if count > 1 else ""))
     if args.left_out:
         print(LEFT_OUT.format(args.left_out))
     counts = f"{len(passed)} passed, {len(failed)} failed"
-    skip_count = len(skipped) + sum(cases.values())
-    print(counts + (f", {skip_count} skipped" if skip_count else ""))
+    print(counts + (f", {skips.total()} skipped" if skips else ""))
     return 1 if failed else 0
 
 

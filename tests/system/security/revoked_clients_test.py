@@ -83,7 +83,8 @@ class RevokedClientsTest(AccessCase):
         if shutil.which("node") and subprocess.call(["node", "-e", "require.resolve('etcd3')"],
                                                     stderr=subprocess.DEVNULL) == 0:
             commands["node"] = ("node", "-e", NODE, self.server.url)
-        print("clients:", *commands)
+        for name in sorted({"go", "python", "node"} - set(commands)):
+            print(f"skipped: the {name} client is not installed")
         programs = {name: Program(self, name, *command, typed=b"watch a\nwatch b\n")
                     for name, command in commands.items()}
         self.await_watchers(2 * len(programs))

@@ -18,6 +18,14 @@ test(
   kwargs : schedule.get('manual', {}),
 )
 
+test(
+  'backup_script',
+  python,
+  args : ['-B', files('backup_script_test.py'), '--server', quorate, '--ctl', quoratectl],
+  suite : ['slow', 'release'],
+  timeout : 300,
+)
+
 # The programs of docs/clients.md. Skipped when the client is not installed.
 foreach name, language : {'python_etcd3_page': 'python', 'npm_etcd3_page': 'js'}
   test(

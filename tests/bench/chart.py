@@ -69,7 +69,8 @@ def median_of(row: Row, contender: str) -> str:
 def bar_of(comparison: Comparison, axis: Axis, top: int) -> list[str]:
     left, right = sorted((axis.x(1), axis.x(comparison.ratio)))
     kind = "level" if comparison.is_level else "better" if comparison.ratio > 1 else "worse"
-    label = "level" if comparison.is_level else str(comparison).removesuffix(" better")
+    label = ("no clear difference" if comparison.is_level
+             else str(comparison).removesuffix(" better"))
     return [f'<rect class="{kind}" x="{left:.1f}" y="{top + 5}" width="{right - left:.1f}" '
             f'height="{LINE - 10}" rx="2"/>',
             text(right + 6, top + 16, label, "muted" if comparison.is_level else "strong")]
@@ -101,10 +102,10 @@ def chart_of(results: Results) -> str:
     names = results.contenders
     comparisons = [comparison_of(row, names) for row in results.rows]
     axis = Axis([comparison.ratio for comparison in comparisons if comparison])
-    title = f"{names[1]} beside {results.versions[0]}"
+    title = f"{names[1]} vs. {results.versions[0]}"
     body = [text(MARGIN, 38, title, "title"),
             text(MARGIN, 58, f"A bar shows how many times better {names[1]}'s median is, on a "
-                 "logarithmic scale. Level: the ranges of the runs overlap.", "small muted")]
+                 "logarithmic scale. Grey: the ranges of the runs overlap.", "small muted")]
     top = 74
     for section, rows in results.sections().items():
         body += section_of(section, rows, names, axis, top)

@@ -56,7 +56,7 @@ def footnotes_of(text: str) -> list[str]:
 
 def caption_of(results: Results) -> str:
     old, new = results.versions
-    caption = (f"{new} beside {old}, measured on {results.date}.\n"
+    caption = (f"{new} vs. {old}, measured on {results.date}.\n"
                f"Hardware: {results.hardware}.\n"
                "Each figure is a median, with the lowest and highest run in brackets.")
     if results.is_quick:

@@ -62,8 +62,10 @@ class Comparisons(unittest.TestCase):
         self.assertEqual(comparison("MB", [120], [10]), "12× better")
 
     def test_overlapping_ranges_are_level(self):
-        self.assertEqual(comparison("/s", [9, 10, 20], [20, 30, 31]), "level (3.0× better)")
-        self.assertEqual(comparison("s", [99, 100, 110], [90, 104, 105]), "level (1.04× worse)")
+        self.assertEqual(comparison("/s", [9, 10, 20], [20, 30, 31]),
+                         "no clear difference (3.0× better)")
+        self.assertEqual(comparison("s", [99, 100, 110], [90, 104, 105]),
+                         "no clear difference (1.04× worse)")
 
     def test_an_overloaded_server_gives_no_ratio(self):
         self.assertEqual(comparison("ms", [7000, 8000, 9], [1, 1, 1], [OVERLOADED] * 2), "None")

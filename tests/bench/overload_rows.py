@@ -11,7 +11,7 @@ from servers import Failure
 from cluster_rows import SECTION
 from stress.overload.plan import Action, Api, Behaviour, Group, Plan
 
-NAME = "canary beside a crowd, p99"
+NAME = "one client among slow ones, p99"
 PLAN = Plan(apis=(Api.GRPC, Api.JSON, Api.WEBSOCKET), groups=tuple(
     group for at_leader in (True, False) for group in (
         Group(Behaviour.IDLE, Action.WATCH, Api.GRPC, 5000, 500, at_leader),

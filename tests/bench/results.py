@@ -109,7 +109,7 @@ class Comparison:
         factor = max(self.ratio, 1 / self.ratio)
         digits = 0 if factor >= 9.95 else 1 if factor >= 1.15 else 2
         text = f"{factor:.{digits}f}× {'better' if self.ratio >= 1 else 'worse'}"
-        return f"level ({text})" if self.is_level else text
+        return f"no clear difference ({text})" if self.is_level else text
 
 
 def comparison_of(row: Row, contenders: list[str]) -> Comparison | None:

@@ -74,7 +74,7 @@ def panel_of(rows: list[Row], contenders: list[str], left: int) -> list[str]:
 
 
 def chart_of(results: Results) -> str:
-    title = f"Speed against size: {results.contenders[1]} beside {results.versions[0]}"
+    title = f"Speed against size: {results.contenders[1]} vs. {results.versions[0]}"
     rows = rows_by_name(results)
     return "\n".join([
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{HEIGHT}" '
@@ -91,7 +91,7 @@ def chart_of(results: Results) -> str:
 
 def write(results: Results) -> None:
     table = table_of(results)
-    caption = f"{results.versions[1]} beside {results.versions[0]}, measured on {results.date}."
+    caption = f"{results.versions[1]} vs. {results.versions[0]}, measured on {results.date}."
     if results.is_loaded:
         caption += "\n**The machine was loaded: do not rely on these figures.**"
     report = "\n\n".join([caption, table, *figures_pages.footnotes_of(table)]) + "\n"

@@ -29,7 +29,7 @@ def check_upgrade(subject: Subject) -> Findings:
 
 
 def compare_rows(report: Sequence[str]) -> Findings:
-    """Reads the benchmark's tables. A row that is "level" has overlapping ranges."""
+    """Reads the benchmark's tables. "No clear difference" means overlapping ranges."""
     findings, section, count = Findings(), "", 0
     for line in report:
         cells = [cell.strip() for cell in line.split("|")[1:-1]]

@@ -86,7 +86,7 @@ class Inventories(unittest.TestCase):
                          {". object", ".a array", ".a[] object", ".a[].* string"})
 
     def test_only_a_clearly_slower_row_differs(self):
-        rows = {"a": "1.5× worse", "b": "level (1.5× worse)", "c": "1.05× worse",
+        rows = {"a": "1.5× worse", "b": "no clear difference (1.5× worse)", "c": "1.05× worse",
                 "d": "2.0× better", "e": ""}
         found = compare_rows(["| one | unit | before | after | after is | runs |",
                               "|---|---|---:|---:|---|---:|",

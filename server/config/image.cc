@@ -1,5 +1,6 @@
 #include "server/config/image.h"
 
+#include <algorithm>
 #include <vector>
 
 #include <fmt/format.h>
@@ -94,10 +95,60 @@ void refuse_unwritable(const Path& dir, const Container& container,
                   otherwise, more_advice));
 }
 
+bool is_within(const Path& path, const Path& dir) {
+  return (path / "").string().starts_with((dir / "").string());
+}
+
+// The stores that the service may have used before, if a new one is created in `chosen`.
+std::vector<std::string> hidden_stores(const Path& chosen, const Path& preset, bool has_script,
+                                       const FoundDirs& found, const Container& container) {
+  std::vector<std::string> stores = container.find_etcd_stores();
+  for (const std::string& store : found.stores) {
+    if (std::ranges::count(stores, store) == 0) stores.push_back(store);
+  }
+  std::erase_if(stores, [&](const Path& store) {
+    const bool is_set_aside = store.string().starts_with(chosen.string());  // such as data.old
+    const bool is_of_other_member = !has_script && store.parent_path() == chosen.parent_path() &&
+                                    store.extension() == ".etcd" && chosen.extension() == ".etcd";
+    return is_set_aside || is_of_other_member || is_within(store, preset) ||
+           container.look_at(store).access == DirFacts::Access::read_only;
+  });
+  return stores;
+}
+
+// Requires: `chosen` holds no store. `own` is the directory that the settings name.
+void check_new_store(const MemberConfig& member, const Path& own, const Path& chosen,
+                     const FoundDirs& found, const Container& container, const ImageStart& start,
+                     const Log& log) {
+  const bool has_script = start.may_expand_preset && is_within(own, start.preset);
+  if (!has_script && !(start.is_compat && member.is_data_dir_preset)) return;
+  const auto stores = hidden_stores(chosen, start.preset, has_script, found, container);
+  if (!stores.empty()) {
+    // The script will append the same subdirectory to the new value.
+    std::string value = stores.front();
+    std::string appended = (own / "").parent_path().string();
+    appended.erase(0, start.preset.size());
+    if (value.ends_with(appended)) value.resize(value.size() - appended.size());
+    refuse(
+        fmt::format("a volume holds a store in {0}, but the image's preset for ETCD_DATA_DIR would "
+                    "create an empty one in {1}. Set ETCD_DATA_DIR={2} to use {3}. For a new "
+                    "store, pass --data-dir={1}{4}",
+                    fmt::join(stores, " and in "), chosen.string(), value,
+                    stores.size() == 1 ? "the existing store" : "the first",
+                    has_script ? " and set ETCD_DATA_DIR to the empty string" : ""));
+  }
+  if (chosen == own && !found.volumes.empty()) {
+    log.warn("the new store is in the image's preset directory, not in the mounted volume",
+             {{"data-dir", chosen.string()},
+              {"unused", found.volumes},
+              {"advice", "If the start script reads ETCD_DATA_DIR, set that variable."}});
+  }
+}
+
 }  // namespace
 
 std::string choose_data_dir(const MemberConfig& member, const Container& container,
-                            const Log& log) {
+                            const ImageStart& start, const Log& log) {
   const Path own = (container.working_dir / member.data_dir).lexically_normal();
   const DirFacts::Store own_store = container.look_at(own).store;
   const bool may_change = member.is_data_dir_preset || Path{member.data_dir}.is_relative();
@@ -120,6 +171,9 @@ std::string choose_data_dir(const MemberConfig& member, const Container& contain
                       fmt::join(dirs, " or ")));
     }
     chosen = dirs.front();
+  }
+  if (container.look_at(chosen).store == DirFacts::Store::none) {
+    check_new_store(member, own, chosen, found, container, start, log);
   }
   const bool may_be_unrelated = member.is_data_dir_preset && chosen != own && found.stores.empty();
   refuse_unwritable(

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "common/log/log.h"
 #include "server/config/cluster_config.h"
@@ -31,11 +32,25 @@ struct Container {
   std::function<DirFacts(const std::filesystem::path&)> look_at = [](const auto&) {
     return DirFacts{};
   };
+  // Searches the writable volumes for data directories of etcd.
+  std::function<std::vector<std::string>()> find_etcd_stores = [] {
+    return std::vector<std::string>{};
+  };
+};
+
+// What the environment says about this start.
+struct ImageStart {
+  std::string preset;  // of ETCD_DATA_DIR
+  bool is_compat = false;
+  // A start script's ${ETCD_DATA_DIR:-/its/default} gives the preset. A flag or a file that names
+  // the preset then proves no intent.
+  bool may_expand_preset = false;
 };
 
 // Returns the data directory to use. Only the image's preset and a relative path can change, and
-// only while they hold no store. Throws ConfigError if the choice is ambiguous or not writable.
+// only while they hold no store. Throws ConfigError if the choice is ambiguous or not writable,
+// or if the preset would put a new store in place of one in a volume.
 [[nodiscard]] std::string choose_data_dir(const MemberConfig& member, const Container& container,
-                                          const Log& log);
+                                          const ImageStart& start, const Log& log);
 
 }  // namespace quorate::config

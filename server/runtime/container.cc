@@ -1,11 +1,15 @@
 #include "server/runtime/container.h"
 
+#include <array>
 #include <cerrno>
 #include <fcntl.h>
+#include <mntent.h>
+#include <set>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "server/datadir/etcd/switch_over.h"
+#include "server/datadir/etcd/take_over.h"
 #include "server/datadir/file_owner.h"
 #include "server/datadir/open/data_dir.h"
 
@@ -43,11 +47,63 @@ config::DirFacts dir_facts(const std::filesystem::path& dir) {
   if (access_error(facts.nearest, X_OK) != EACCES) {
     if (datadir::has_data(layout)) facts.store = DirFacts::Store::present;
   } else if (facts.nearest == layout.member || status.st_nlink != 2) {
-    // Only the image's user may look into the preset's volume. But a directory with two links has
-    // no subdirectory, and so no member/. Btrfs always reports one link.
+    // This user may not look inside. But a directory with two links has no subdirectory, and so no
+    // member/. Btrfs always reports one link.
     facts.store = DirFacts::Store::unknown;
   }
   return facts;
+}
+
+std::vector<std::filesystem::path> writable_volumes() {
+  std::vector<std::filesystem::path> volumes;
+  FILE* const mounts = ::setmntent("/proc/self/mounts", "r");
+  if (mounts == nullptr) return volumes;
+  ::mntent mount{};
+  std::array<char, 8192> line{};
+  while (::getmntent_r(mounts, &mount, line.data(), line.size()) != nullptr) {
+    const std::filesystem::path point = mount.mnt_dir;
+    if (!point.has_relative_path() || ::hasmntopt(&mount, MNTOPT_RO) != nullptr) continue;
+    const std::filesystem::path top = *std::next(point.begin());
+    if (top != "dev" && top != "proc" && top != "sys") volumes.push_back(point);
+  }
+  ::endmntent(mounts);
+  return volumes;
+}
+
+// Lists the upper levels first, and has limits, so that a huge volume cannot delay the start.
+std::vector<std::filesystem::path> upper_directories(const std::filesystem::path& volume) {
+  constexpr int kLevelsMax = 4;
+  constexpr int kEntriesMax = 50'000;
+  std::vector<std::filesystem::path> dirs{volume};
+  int entries = 0;
+  std::size_t next = 0;
+  for (int level = 0; level < kLevelsMax; ++level) {
+    for (const std::size_t level_end = dirs.size(); next < level_end; ++next) {
+      std::error_code error;
+      for (std::filesystem::directory_iterator each{dirs[next], error}, end; each != end;
+           each.increment(error)) {
+        if (++entries > kEntriesMax) return dirs;
+        if (!each->is_symlink(error) && each->is_directory(error)) dirs.push_back(each->path());
+      }
+    }
+  }
+  return dirs;
+}
+
+std::vector<std::string> etcd_stores_in_volumes() {
+  std::set<std::string> stores;
+  for (const std::filesystem::path& volume : writable_volumes()) {
+    auto dirs = upper_directories(volume);
+    if (volume.filename() == "member") dirs.push_back(volume.parent_path());
+    for (const std::filesystem::path& dir : dirs) {
+      if (access_error(dir / "member", X_OK) != 0) continue;
+      const datadir::Layout layout{dir, {}};
+      if (datadir::etcd::is_switching(layout) || datadir::etcd::has_etcd_data(layout)) {
+        stores.insert(dir.string());
+      }
+    }
+  }
+  return {stores.begin(), stores.end()};
 }
 
 }  // namespace
@@ -56,7 +112,8 @@ config::Container this_container() {
   std::error_code ignored;
   return {.user = user_text(::geteuid(), ::getegid()),
           .working_dir = std::filesystem::current_path(ignored),
-          .look_at = dir_facts};
+          .look_at = dir_facts,
+          .find_etcd_stores = etcd_stores_in_volumes};
 }
 
 }  // namespace quorate

@@ -168,6 +168,16 @@ void read_root_password_variable(Loaded& to, const Surroundings& around) {
   }
 }
 
+// The image's preset makes a shell export ETCD_DATA_DIR, even where a script means a variable of
+// its own and builds --data-dir from it. Neither that nor an emptied preset is a conflict.
+void drop_repeated_data_dir(std::vector<std::string>& environment, const std::string& flag) {
+  if (image_data_dir(environment).empty()) return;
+  const std::string value = value_of(environment, "ETCD_DATA_DIR");
+  if (value.empty() || (flag + '/').starts_with(value.ends_with('/') ? value : value + '/')) {
+    std::erase(environment, "ETCD_DATA_DIR=" + value);
+  }
+}
+
 std::vector<ValueWarning> read_values(Loaded& to, Surroundings around) {
   drop_image_variable(around.environment);
   const std::string program = around.args.empty() ? "quorate" : program_name(around.args[0]);
@@ -187,6 +197,7 @@ std::vector<ValueWarning> read_values(Loaded& to, Surroundings around) {
     return warnings;
   }
   const bool has_data_dir_flag = flags.is_set("data-dir");
+  if (has_data_dir_flag) drop_repeated_data_dir(around.environment, to.config.member.data_dir);
   apply_environment(flags, around.environment, to.log);
   if (const std::string preset = image_data_dir(around.environment); !preset.empty()) {
     to.config.member.is_data_dir_preset = !has_data_dir_flag && to.config.member.data_dir == preset;
@@ -224,6 +235,14 @@ void check_abandoned_default(const MemberConfig& member, const Surroundings& aro
       "releases 0.3 and 0.4 ignored {0} as the first argument, and used {1}, which holds a store. "
       "Set --data-dir={1} to keep that store, or {0}/ with a final slash to leave it",
       first, used));
+}
+
+ImageStart image_start(const std::vector<std::string>& environment) {
+  // Shells export PWD, and container engines do not.
+  const bool has_shell = !value_of(environment, "PWD").empty();
+  return {.preset = image_data_dir(environment),
+          .is_compat = !value_of(environment, "QUORATE_INHERIT_OWNER").empty(),
+          .may_expand_preset = has_shell && std::ranges::count(environment, "ETCD_DATA_DIR=") == 0};
 }
 
 void check_file_descriptors(std::uint64_t limit, const Log& log) {
@@ -303,7 +322,8 @@ Loaded load(const Surroundings& around, const Clock& clock) {
   check_abandoned_default(to.config.member, around, to.log);
   if (!image_data_dir(around.environment).empty()) {
     read_root_password_variable(to, around);
-    to.config.member.data_dir = choose_data_dir(to.config.member, around.container, to.log);
+    to.config.member.data_dir = choose_data_dir(to.config.member, around.container,
+                                                image_start(around.environment), to.log);
   }
   const DataState data = around.has_data(to.config.member) ? DataState::present : DataState::none;
   say_what_begins(to.config, data, to.log);

@@ -69,7 +69,7 @@ void make_dir(const fs::path& dir, const Log& log) {
   std::error_code error;
   if (fs::is_directory(dir, error)) {
     struct stat info {};
-    if (::stat(dir.c_str(), &info) == 0 && (info.st_mode & 077) != 0) {
+    if (::stat(dir.c_str(), &info) == 0 && (info.st_mode & 066) != 0) {
       log.warn("check file permission",
                {{"error", "directory \"" + dir.string() +
                               "\" is readable by others; its files hold all keys and values. "

@@ -146,6 +146,19 @@ class NewVolume(SwapCase):
                 self.put("new", service)
                 self.assert_keys(service, "new")
 
+    def test_any_user_reaches_a_volume_below_a_directory_of_the_image(self):
+        paths = [line.split()[-1] for line in our_image(self.program).directories]
+        os.mkdir(self.path("v"), 0o700)
+        os.chown(self.path("v"), 2000, 2000)
+        service = Service([f"./v:/{path}/below" for path in paths]).as_user("2000:2000")
+        script = f"cd /; ls {'/below '.join(paths)}/below; exec /server --data-dir=/var/etcd/below"
+        for tag in ("latest", "compat"):
+            self.put(tag, replace(service, entry_point=["sh", "-ec", script]),
+                     our_image(self.program, tag))
+
+    def test_its_mode_causes_no_warning(self):
+        self.assertNotIn("check file permission", self.up(Service()).log())
+
     def test_a_bind_mount_belongs_to_root(self):
         service = self.with_advised_user(Service(["./v:/bitnami/etcd"]))
         self.put("new", service)
@@ -234,6 +247,76 @@ class Scripts(SwapCase):
         variable = re.search(r"ETCD_CONFIG_FILE=[^,]+", self.refused(service))[0]
         self.up(replace(service, variables=[variable]))
         self.assertTrue(os.path.isdir(self.path("v", "member")))
+
+
+class StartScripts(SwapCase):
+    """The preset ETCD_DATA_DIR takes the place of a script's own default."""
+
+    tag = "compat"
+    FLAG = "exec /server --data-dir=${ETCD_DATA_DIR:-%s}"
+
+    def filled(self, volume, script):
+        service = Service([volume], entry_point=["sh", "-ec", script])
+        self.put("old", service, OLDER)
+        return service
+
+    def check_advice(self, service):
+        variable = re.search(r"Set (ETCD_DATA_DIR=\S+)", self.refused(service))[1]
+        self.assertEqual(list(Path(self.directory).glob("**/table.db")), [])
+        self.assert_keys(replace(service, variables=[variable]), "old")
+
+    def test_a_flag(self):
+        service = self.filled("v:/bitnami/etcd", self.FLAG % "/bitnami/etcd/data")
+        self.check_advice(service)
+        self.assertIn("/bitnami/etcd/data", self.refused(service), "also after the conversion")
+        self.assert_keys(replace(service, variables=["ETCD_DATA_DIR="]), "old")
+
+    def test_an_exported_variable(self):
+        self.check_advice(self.filled("v:/var/lib/etcd", ": ${ETCD_DATA_DIR:=/var/lib/etcd/data}; "
+                                      "export ETCD_DATA_DIR; exec /server"))
+
+    def test_a_subdirectory_in_an_unusual_volume(self):
+        self.check_advice(self.filled("v:/srv", self.FLAG % "/srv/a/b/c" + "/node1"))
+
+    def test_a_generated_configuration_file(self):
+        self.check_advice(self.filled("v:/srv", "echo data-dir: ${ETCD_DATA_DIR:-/srv} >/file; "
+                                      "exec /server --config-file=/file"))
+
+    def test_the_preset_of_another_image(self):
+        service = self.filled("v:/var/etcd/data", self.FLAG % "/var/etcd/data")
+        self.check_advice(Service(service.volumes))
+
+    def test_a_variable_that_the_script_does_not_export(self):
+        self.assert_keys(self.filled(
+            "v:/srv", "ETCD_DATA_DIR=/srv; exec /server --data-dir=$ETCD_DATA_DIR"), "old")
+        self.assertIn("conflicting environment variable", self.refused(
+            Service(variables=["ETCD_DATA_DIR=/srv"], command=["--data-dir=/srv2"])))
+
+    def test_a_new_store_can_still_be_created_next_to_one_of_etcd(self):
+        self.filled("v:/srv", self.FLAG % "/srv/a.etcd")
+        flag = "--data-dir=/var/lib/quorate"
+        script = Service(["v:/a b"], entry_point=["sh", "-c", f"exec /server {flag}"])
+        self.assertRegex(self.refused(script), "/a b/a.etcd.*ETCD_DATA_DIR to the empty string")
+        own = replace(script, volumes=["v:/srv", "own:/var/lib/quorate"])
+        for service in (replace(own, variables=["ETCD_DATA_DIR="]), own,
+                        replace(script, volumes=["v:/srv:ro"]), Service(["v:/srv"], command=[flag]),
+                        Service(["v:/var/lib/etcd"], ["ETCD_NAME=b"])):
+            with self.subTest(service):
+                self.assert_keys(service)
+        self.up(Service(["v:/srv"]), our_image(self.program))
+
+    def test_a_store_that_is_set_aside_is_no_obstacle(self):
+        self.filled("v:/bitnami/etcd", self.FLAG % "/bitnami/etcd/data.old")
+        self.assert_keys(Service(["v:/bitnami/etcd"]))
+
+    def test_a_store_of_quorate_in_an_unrelated_volume_is_no_obstacle(self):
+        self.put("drill", Service(["v:/backups"], command=["--data-dir=/backups/drill"]))
+        self.assert_keys(Service(["v:/backups"]))
+
+    def test_an_empty_volume_that_stays_unused_causes_a_warning(self):
+        script = self.FLAG % "/bitnami/etcd/data"
+        container = self.up(Service(["v:/bitnami/etcd"], entry_point=["sh", "-c", script]))
+        self.assertIn("not in the mounted volume", container.log())
 
 
 class Compat(Shapes, SwapCase):

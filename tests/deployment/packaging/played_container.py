@@ -34,7 +34,7 @@ class Image:
 
 
 def our_image(program, tag="latest"):
-    """The host's /usr stands in for the compat image's busybox."""
+    """The host's /usr stands in for the compat image's tools."""
     settings = oci_archive.settings_of(f"localhost/quorate:{tag}")
     lines = (PACKAGING / "mount_points.txt").read_text().splitlines()
     return Image(program, settings["User"], settings["WorkingDir"], settings["Env"],
@@ -50,6 +50,7 @@ class Service:
     command: tuple = ()
     overrides: dict = field(default_factory=dict)  # user, working_dir
     dropped_capabilities: tuple = ()
+    entry_point: tuple = ("/server",)
 
     def as_user(self, user):
         return replace(self, overrides=self.overrides | {"user": user})
@@ -104,8 +105,8 @@ class Container(Server):
                       shutil.which("chroot"), f"--userspec={self.image.user}", "--groups=",
                       str(self.root), "/usr/bin/env", "-i", f"--chdir={self.image.working_dir}",
                       "GCOV_ERROR_FILE=/dev/null",  # a coverage build cannot write its counters
-                      *self.image.variables, *self.service.variables, "/server",
-                      *self.service.command])
+                      *self.image.variables, *self.service.variables,
+                      *self.service.entry_point, *self.service.command])
         return unshare("--mount", "--net", script="\n".join(map(shlex.join, lines)))
 
     def comes_up(self):

@@ -32,6 +32,10 @@ foreach shell, place : {
   )
 endforeach
 
+# Errors and alerts name the manual's pages as docs/PAGE.md.
+install_subdir(meson.project_source_root() / 'docs', install_dir : datadir / 'doc/quorate')
+install_data(meson.project_source_root() / 'README.md', install_dir : datadir / 'doc/quorate')
+
 prefix = get_option('prefix')
 # Debian 12 looks for the units of its packages in /lib, not in /usr/lib.
 unit_dir = (prefix == '/usr' ? '/' : prefix) / 'lib/systemd/system'

@@ -54,6 +54,11 @@ class Install(unittest.TestCase):
             page = self.installed(f"{self.prefix}/share/man/man1/{name}.1").read_text()
             self.assertTrue(page.startswith(f".TH {name.upper()} 1 "))
 
+    def test_the_whole_manual_is_there(self):
+        for name in ("README.md", "docs"):
+            subprocess.run(["diff", "-r", Path(__file__).resolve().parents[3] / name,
+                            self.installed(f"{self.prefix}/share/doc/quorate/{name}")], check=True)
+
     def test_etcdutl_has_a_manual_page_of_its_own_commands(self):
         page = self.installed(f"{self.prefix}/share/man/man1/quoratectl-etcdutl.1").read_text()
         self.assertTrue(page.startswith(".TH ETCDUTL 1 "))

@@ -37,8 +37,8 @@ std::unique_ptr<CommandGroup> make_group(const char* use, const char* summary) {
 void add_snapshot_files(Command& group, const v3::OutputFlags& output) {
   group.add(offline::make_snapshot_status(output));
   group.add(offline::make_snapshot_restore(output));
-  group.add(offline::make_snapshot_ls(output));
-  group.add(offline::make_snapshot_get(output));
+  group.add(keys::make_snapshot_ls(output));
+  group.add(keys::make_snapshot_get(output));
 }
 
 // etcdutl, which works on files only. etcd has had these commands in that program since 3.5.

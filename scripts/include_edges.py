@@ -110,15 +110,15 @@ FOLDERS = {
                    " common/pack common/s3 server/datadir server/membership",
     "ctl/migrate": "common common/client proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client server/config"
                    " common/dial common/grpc common/tls server/datadir",
-    "ctl/browse": "common common/boltfile common/client proto ctl/offline ctl/shell ctl/v3"
+    "ctl/browse": "common common/client proto ctl/offline ctl/shell ctl/v3"
                   " common/kube ctl/v3/client ctl/v3/output",
     "ctl/keys": "common common/client proto ctl/browse ctl/shell ctl/v3 ctl/v3/client"
-                " ctl/v3/output",
+                " ctl/offline ctl/v3/output",
     "ctl/overview": "common common/client common/dial common/grpc common/tls proto"
                     " server/backend_port"
-                    " ctl/shell ctl/v3 ctl/v3/client server/membership",
+                    " ctl/browse ctl/shell ctl/v3 ctl/v3/client server/membership",
     "ctl/transfer": "common common/client common/pack ctl/shell ctl/v3 ctl/v3/client"
-                    " ctl/v3/output",
+                    " common/boltfile ctl/browse ctl/v3/output",
     "ctl/completion": "common proto ctl/browse ctl/contexts ctl/shell ctl/v3 ctl/v3/client",
     "ctl": "common ctl/browse ctl/migrate ctl/offline ctl/shell ctl/transfer ctl/v2 ctl/v3"
            " ctl/completion ctl/contexts ctl/keys ctl/overview ctl/v3/output",

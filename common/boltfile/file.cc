@@ -82,13 +82,18 @@ Result<Bucket> File::bucket_of(const Pair& pair) const {
 }
 
 Status File::check() const {
+  return walk([](std::string_view, const Pair&) { return Status{}; });
+}
+
+Status File::walk(Visit visit) const {
   const auto claims = std::make_shared<PageClaims>(page_count());
   const Status walked = for_each(Cursor{root(), claims}, [&](const Pair& pair) -> Status {
     const auto bucket = bucket_of(pair);
     if (!bucket) return bucket.error();
-    return for_each(Cursor{*bucket, claims}, [](const Pair& inner) -> Status {
+    if (Status visited = visit({}, pair); !visited) return visited;
+    return for_each(Cursor{*bucket, claims}, [&](const Pair& inner) -> Status {
       if (inner.is_bucket) return corrupt("a nested bucket");
-      return {};
+      return visit(pair.key, inner);
     });
   });
   if (!walked || meta_.freelist == kNoFreelist) return walked;
@@ -119,20 +124,17 @@ Status File::check_freelist(PageClaims& claims) const {
 }
 
 Result<File::Digest> File::digest() const {
-  const auto claims = std::make_shared<PageClaims>(page_count());
+  return digest([](std::string_view, const Pair&) { return Status{}; });
+}
+
+Result<File::Digest> File::digest(Visit visit) const {
   Digest digest;
-  const auto add = [&digest](std::string_view bytes) { digest.crc = crc32c(digest.crc, bytes); };
-  const Status walked = for_each(Cursor{root(), claims}, [&](const Pair& pair) -> Status {
-    const auto bucket = bucket_of(pair);
-    if (!bucket) return bucket.error();
-    add(pair.key);
-    return for_each(Cursor{*bucket, claims}, [&](const Pair& inner) -> Status {
-      if (inner.is_bucket) return corrupt("a nested bucket");
-      add(inner.key);
-      add(inner.value);
-      ++digest.pairs;
-      return {};
-    });
+  const Status walked = walk([&](std::string_view bucket, const Pair& pair) -> Status {
+    digest.crc = crc32c(digest.crc, pair.key);
+    if (pair.is_bucket) return {};
+    digest.crc = crc32c(digest.crc, pair.value);
+    ++digest.pairs;
+    return visit(bucket, pair);
   });
   if (!walked) return walked.error();
   return digest;

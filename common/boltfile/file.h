@@ -15,6 +15,7 @@
 #include "common/boltfile/meta.h"
 #include "common/boltfile/page.h"
 #include "common/fs/mapped_file.h"
+#include "common/function_ref.h"
 #include "common/result.h"
 
 namespace quorate::boltfile {
@@ -80,7 +81,15 @@ class File {
     std::uint32_t crc = 0;
     std::uint64_t pairs = 0;
   };
+  // Makes the checks of check() in the same walk, and shows each pair to `visit`.
+  using Visit = FunctionRef<Status(std::string_view bucket, const Pair& pair)>;
+  Result<Digest> digest(Visit visit) const;
   Result<Digest> digest() const;
+
+  // Requires: `bytes` are a part of a pair of this file.
+  [[nodiscard]] std::uint64_t offset_of(std::string_view bytes) const {
+    return static_cast<std::uint64_t>(bytes.data() - mapped_.bytes().data());
+  }
 
  private:
   friend class Bucket;
@@ -90,6 +99,8 @@ class File {
   // The bytes of page `id` with its overflow pages. Claims those pages if `claims` is given.
   Result<std::string_view> page_span(PageId id, PageClaims* claims) const;
   Result<Page> page(PageId id, PageClaims* claims) const;
+  // Visits the pair of each bucket in root(), and then the bucket's own pairs.
+  [[nodiscard]] Status walk(Visit visit) const;
   [[nodiscard]] Status check_freelist(PageClaims& claims) const;
 
   MappedFile mapped_;

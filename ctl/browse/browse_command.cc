@@ -4,13 +4,33 @@
 #include <cctype>
 #include <ostream>
 
+#include <fmt/format.h>
+
 #include "common/json/reader.h"
 #include "common/text/clean_path.h"
+#include "common/text/shell_word.h"
 #include "common/text/url_escape.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/v3/client/http_get.h"
 
 namespace quorate::ctl::browse {
+namespace {
+
+std::string gap_text(const offline::PastGap& gap) {
+  const std::string where = gap.last == 0
+                                ? fmt::format("after revision {}", gap.after)
+                                : fmt::format("of the revisions {} to {}", gap.after + 1, gap.last);
+  return fmt::format("Warning: the backups have a gap, so changes {} may be missing: {}.\n", where,
+                     gap.why);
+}
+
+json::Object gap_json(const offline::PastGap& gap) {
+  json::Object out;
+  out.add("from_revision", gap.after + 1).add_unless_empty("to_revision", gap.last);
+  return out.add("why", gap.why);
+}
+
+}  // namespace
 
 Outcome<std::unique_ptr<v3::Client>> connect_for_pages(v3::Context& context,
                                                        std::size_t response_bytes_max) {
@@ -61,19 +81,34 @@ void Run::hint(const std::string& text) const {
   if (wants_notes(context.err())) context.err() << text << '\n';
 }
 
-void Run::warn_of_compaction() const {
+void Run::end_changes(const Coverage& coverage, std::int64_t oldest, JsonList& json) const {
+  const bool is_compacted = coverage.is_compacted && !coverage.has_more;
+  if (style.is_json) {
+    json::Object members;
+    members.add_unless_empty("last_revision", coverage.last_revision);
+    if (sources.backup) members.add("gaps", json::each(coverage.gaps, gap_json));
+    json.end(members.add("more", coverage.has_more).add_unless_empty("compacted", is_compacted));
+  }
   context.out().flush();
-  context.err() << "Any older changes have been compacted.\n";
+  for (auto gap = coverage.gaps.rbegin(); gap != coverage.gaps.rend(); ++gap) {
+    if (!coverage.has_more || gap->last == 0 || gap->last >= oldest)
+      context.err() << gap_text(*gap);
+  }
+  if (style.is_json) return;
+  if (coverage.has_more) hint("There are older changes. Raise --limit to see them.");
+  if (is_compacted) {
+    context.err() << (sources.backup ? "Any older changes were compacted before the first backup.\n"
+                                     : "Any older changes have been compacted.\n");
+  }
+  if (coverage.last_revision != 0)
+    hint(fmt::format("The backups end with revision {}.", coverage.last_revision));
 }
 
 std::string Run::command(const std::string& words) const {
-  return program + ' ' + words;
-}
-
-Result<std::int64_t> Run::readable_revision(const v3::TimeFlag& flag, std::int64_t otherwise,
-                                            const std::string& prefix) const {
-  const auto named = revision(flag, otherwise);
-  return named ? store.readable_revision(*named, prefix) : named;
+  std::string line = program + ' ' + words;
+  if (sources.backup)
+    line += " --from-file " + shell_word(sources.backup->reader().options().argument);
+  return line;
 }
 
 BrowseCommand::BrowseCommand(About about) : v3::ClientCommand{std::move(about)} {}
@@ -91,20 +126,23 @@ Outcome<Style> BrowseCommand::style_of(const v3::OutputFlags& output) const {
   return Style{.is_json = output.write_out == "json", .is_hex = output.hex};
 }
 
-Outcome<> BrowseCommand::run(v3::Context& context, const std::vector<std::string>& args) {
+Outcome<> BrowseCommand::prepare(v3::Context& context, const std::vector<std::string>& args) {
+  if (Outcome<> checked = source_.prepare(context, server_use()); !checked) return checked;
   if (Outcome<> checked = check_usage(args); !checked) return checked;
   context.prompt_on_standard_error();
   if (const auto config = context.client_config(); !config) return config.error();
+  return {};
+}
+
+Outcome<> BrowseCommand::run(v3::Context& context, const std::vector<std::string>& args) {
+  if (Outcome<> prepared = prepare(context, args); !prepared) return prepared;
   const auto style = style_of(context.flags().output);
   if (!style) return style.error();
-  const auto client = connect_for_pages(context);
-  if (!client) return client.error();
-  Store store{**client, context.flags().command_timeout};
-  for (v3::TimeFlag* const flag : time_flags()) {
-    if (Outcome<> read = flag->read_clock(**client, store.deadline()); !read) return read;
-  }
+  const auto sources =
+      source_.open(context, time_flags(), [&] { return connect_for_pages(context); });
+  if (!sources) return sources.error();
   if (Outcome<> checked = check_usage(args); !checked) return checked;
-  const Status done = browse({context, store, *style, root().name()}, args);
+  const Status done = browse({context, *sources, *style, root().name()}, args);
   if (!done) return Failure{kExitError, done.error().message};
   return {};
 }

@@ -1,7 +1,7 @@
 // What the commands of this folder share: the connection, the output format and hints.
 #pragma once
 
-#include "ctl/browse/read/store.h"
+#include "ctl/browse/source_flags.h"
 #include "ctl/browse/text/shown.h"
 #include "ctl/v3/client/time_flag.h"
 #include "ctl/v3/client_command.h"
@@ -26,24 +26,22 @@ Outcome<std::unique_ptr<v3::Client>> connect_for_pages(
 // All that one run of a command works with.
 struct Run {
   v3::Context& context;
-  Store& store;
+  const Sources& sources;
   Style style;
   std::string program;
 
+  [[nodiscard]] Source& source() const { return sources.named(); }
+  // Requires: the run has a server.
+  [[nodiscard]] Store& store() const { return *sources.server; }
+
   // Prints a line on standard error if that wants notes.
   void hint(const std::string& text) const;
-  // Says on standard error that a list of changes is not complete.
-  void warn_of_compaction() const;
+  // Ends a list of changes, whose last one has the revision `oldest`. Says on standard error what
+  // the list lacks, and completes `json` in that format.
+  void end_changes(const Coverage& coverage, std::int64_t oldest, JsonList& json) const;
   void warn_of_neighbour(const std::string& prefix, const std::string& key) const;
-  // A command line of this program for a message: "quoratectl WORDS".
+  // A command line of this program for a message: "quoratectl WORDS", with any --from-file.
   [[nodiscard]] std::string command(const std::string& words) const;
-  // The revision that the flag names, or `otherwise` without the flag.
-  Result<std::int64_t> revision(const v3::TimeFlag& flag, std::int64_t otherwise) const {
-    return flag.revision(store.client(), store.deadline(), otherwise);
-  }
-  // The same, checked as by Store::readable_revision().
-  Result<std::int64_t> readable_revision(const v3::TimeFlag& flag, std::int64_t otherwise,
-                                         const std::string& prefix) const;
 };
 
 class BrowseCommand : public v3::ClientCommand {
@@ -54,16 +52,22 @@ class BrowseCommand : public v3::ClientCommand {
   Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override;
 
  protected:
-  // The parts of run(), for a command that may need no server.
-  [[nodiscard]] Outcome<> check_usage(const std::vector<std::string>& args) const;
-  [[nodiscard]] Outcome<Style> style_of(const v3::OutputFlags& output) const;
+  // The first part of run(), for a command that needs the settled output flags. It may be repeated.
+  Outcome<> prepare(v3::Context& context, const std::vector<std::string>& args);
+  void add_backup_flags() { source_.add_to(flags()); }
+  [[nodiscard]] bool has_backup() const { return source_.has_backup(); }
 
  private:
+  [[nodiscard]] Outcome<> check_usage(const std::vector<std::string>& args) const;
+  [[nodiscard]] Outcome<Style> style_of(const v3::OutputFlags& output) const;
+  [[nodiscard]] virtual ServerUse server_use() const { return ServerUse::none; }
   // Returns what is wrong with the arguments and flags, or an empty string.
   [[nodiscard]] virtual std::string mistake(const std::vector<std::string>& args) const = 0;
   // run() lets them read the member's clock, and then asks for a mistake again.
   [[nodiscard]] virtual std::vector<v3::TimeFlag*> time_flags() { return {}; }
   virtual Status browse(const Run& run, const std::vector<std::string>& args) = 0;
+
+  SourceFlags source_;
 };
 
 }  // namespace quorate::ctl::browse

@@ -5,11 +5,8 @@
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
 #include "ctl/browse/read/comparison.h"
-#include "ctl/browse/read/snapshot_side.h"
 #include "ctl/browse/text/line_diff.h"
 #include "ctl/browse/text/object_change.h"
-#include "ctl/offline/snapshot_keys.h"
-#include "ctl/offline/snapshot_source.h"
 #include "ctl/v3/output/decoding.h"
 
 namespace quorate::ctl::browse {
@@ -127,7 +124,11 @@ class Diff final : public BrowseCommand {
              .summary = "Show what has changed since a revision, a time or a snapshot",
              .description = "Compares the keys that begin with [prefix] at two revisions, or in a "
                             "snapshot file and on the\nserver. Shows the keys that were created, "
-                            "changed or deleted, and the lines that differ.",
+                            "changed or deleted, and the lines that differ.\n\n"
+                            "With --from-file, --from-revision and --from-time select the old keys "
+                            "in the backup. With one of\n"
+                            "these, --to-revision and --to-time also refer to the backup, and no "
+                            "server is needed.",
              .examples = "  quoratectl diff --from-revision 120 app/\n"
                          "  quoratectl diff --from-revision 120 --to-revision 130 --keys-only\n"
                          "  quoratectl diff --from-time '10 minutes ago' app/\n"
@@ -135,18 +136,15 @@ class Diff final : public BrowseCommand {
                          "  quoratectl diff --from-file backup.db app/",
              .group = Group::key_value}} {
     flags().add("from-revision", from_, "the revision with the old keys");
-    flags().add("from-file", file_, "the snapshot file with the old keys");
     flags().add("to-revision", to_, "the revision with the new keys (0: the newest)");
     flags().add("exact", is_exact_, "compare only the key that equals [prefix]");
     flags().add("keys-only", is_keys_only_, "omit the values");
-    source_.add_to(flags());
+    add_backup_flags();
   }
 
   Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override {
     if (auto checked = decode_.check_range(args); !checked) return checked;
-    if (auto checked = check_usage(args); !checked) return checked;
-    context.prompt_on_standard_error();
-    if (const auto config = context.client_config(); !config) return config.error();
+    if (auto prepared = prepare(context, args); !prepared) return prepared;
     auto decoder = decode_.decoder(context.flags().output, context.err());
     if (!decoder) return decoder.error();
     decoder_ = &*decoder;
@@ -156,16 +154,20 @@ class Diff final : public BrowseCommand {
   }
 
  private:
+  [[nodiscard]] bool names_old_state() const { return from_ != 0 || from_time_.was_given(); }
+
+  [[nodiscard]] ServerUse server_use() const override {
+    const bool names_both = names_old_state() && (to_ != 0 || to_time_.was_given());
+    return names_both ? ServerUse::none : ServerUse::reads;
+  }
+
   [[nodiscard]] std::string mistake(const std::vector<std::string>& args) const override {
     if (args.size() > 1) return "diff takes one prefix. Revisions go after --from-revision";
     if (from_ < 0 || to_ < 0) return "a revision must not be negative";
     if (std::string wrong = from_time_.mistake(); !wrong.empty()) return wrong;
     if (std::string wrong = to_time_.mistake(); !wrong.empty()) return wrong;
-    if ((from_ == 0 && !from_time_.was_given()) == file_.empty()) {
+    if (!names_old_state() && !has_backup()) {
       return "diff needs one of --from-revision, --from-time and --from-file";
-    }
-    if (file_.empty() && (source_.skips_hash_check || !source_.wal_dir.empty())) {
-      return "--skip-hash-check and --source-wal-dir need --from-file";
     }
     return is_exact_ && (args.empty() || args[0].empty()) ? "--exact needs a key" : "";
   }
@@ -176,27 +178,15 @@ class Diff final : public BrowseCommand {
 
   Status browse(const Run& run, const std::vector<std::string>& args) override {
     const Scope scope{args.empty() ? "" : args[0], is_exact_};
-    if (file_.empty()) {
-      const auto from = run.readable_revision(from_time_, from_, scope.prefix);
-      if (!from) return from.error();
-      View view{run.store, *from};
-      Cursor before{view, scope};
-      return print_changes(run, scope, before, *from);
-    }
-    const auto file = offline::open_checked(file_, source_);
-    if (!file) return file.error();
-    const auto from = offline::last_revision(*file);
+    const auto from = run.source().select_readable(scope, from_time_, from_);
     if (!from) return from.error();
-    SnapshotSide before{*file, scope};
-    return print_changes(run, scope, before, *from);
-  }
-
-  Status print_changes(const Run& run, const Scope& scope, Entries& before,
-                       std::int64_t from) const {
-    const auto to = run.readable_revision(to_time_, to_, scope.prefix);
+    Source& newer = run.sources.server ? run.store() : run.source();
+    const auto to = newer.select_readable(scope, to_time_, to_);
     if (!to) return to.error();
-    View view{run.store, *to};
-    Cursor after{view, scope};
+    View old_view{run.source(), *from};
+    View new_view{newer, *to};
+    Cursor before{old_view, scope};
+    Cursor after{new_view, scope};
     DiffPrinter printer{run, is_keys_only_ ? Values::hidden : Values::shown, *decoder_};
     ProgressLine progress{run.context.err()};
     const auto keys = compare(before, after, progress, [&](const Difference& difference) {
@@ -206,9 +196,9 @@ class Diff final : public BrowseCommand {
     });
     progress.clear();
     if (!keys) return keys.error();
-    run.hint(printer.end(from, *to));
+    run.hint(printer.end(*from, *to));
     if (*keys == 0 && !scope.prefix.empty()) {
-      run.context.err() << "Warning: " << no_match_text(run.store, scope, from, *to) << '\n';
+      run.context.err() << "Warning: " << no_match_text(newer, scope, *from, *to) << '\n';
     }
     return {};
   }
@@ -218,10 +208,8 @@ class Diff final : public BrowseCommand {
   v3::TimeFlag from_time_{flags(), "from-time", "from-revision",
                           "the time with the old keys, such as 1h or '2026-12-24 14:05'"};
   v3::TimeFlag to_time_{flags(), "to-time", "to-revision", "the time with the new keys"};
-  std::string file_;
   bool is_exact_ = false;
   bool is_keys_only_ = false;
-  offline::SourceOptions source_;
   v3::DecodeFlags decode_{*this};
   v3::Decoder* decoder_ = nullptr;  // during run()
 };

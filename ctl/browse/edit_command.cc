@@ -28,7 +28,7 @@ Result<std::int64_t> save_edit(const Run& run, const mvccpb::KeyValue& original,
                                const std::string& value) {
   // The connection may have broken while the editor ran. The client repeats a read then, but
   // not a write.
-  const auto present = run.store.get(original.key());
+  const auto present = run.store().get(original.key());
   if (!present) return not_saved(present.error());
   pb::TxnRequest request;
   *request.add_compare() = unchanged(original.key(), original.mod_revision());
@@ -37,7 +37,7 @@ Result<std::int64_t> save_edit(const Run& run, const mvccpb::KeyValue& original,
   put.set_value(value);
   // Naming the lease would need the right to write all its keys.
   put.set_ignore_lease(original.lease() != 0);
-  const auto response = run.store.txn(request);
+  const auto response = run.store().txn(request);
   if (!response) {
     const Error& error = response.error();
     if (error.code == Code::permission_denied || client::is_too_large(error))
@@ -82,7 +82,7 @@ class Edit final : public BrowseCommand {
   }
 
   Status browse(const Run& run, const std::vector<std::string>& args) override {
-    const auto found = run.store.get(args[0]);
+    const auto found = run.store().get(args[0]);
     if (!found) return found.error();
     mvccpb::KeyValue original;
     original.set_key(args[0]);

@@ -12,7 +12,6 @@
 #include "ctl/browse/commands.h"
 #include "ctl/browse/tree_drawing.h"
 #include "ctl/shell/text/text.h"
-#include "ctl/v3/client/readable_range.h"
 
 namespace quorate::ctl::browse {
 namespace {
@@ -33,7 +32,7 @@ class EntryPrinter {
     if (Status begun = begin(); !begun) return begun;
     std::int64_t seconds = 0;
     if (is_long_ && entry.lease != 0) {
-      const auto left = run_.store.seconds_left(entry.lease);
+      const auto left = run_.source().seconds_left(entry.lease);
       if (!left) return left.error();
       seconds = *left;
     }
@@ -107,14 +106,14 @@ Result<bool> names_folder(View view, const std::string& typed) {
 
 // Prints the key "app" that stands beside the folder "app/", if there is one.
 Status print_namesake(View& view, const std::string& key, EntryPrinter& printer) {
-  const auto found = view.store.get(key, view.revision);
+  const auto found = view.source.get(key, view.revision);
   if (!found && found.error().code != Code::permission_denied) return found.error();
   if (!found || found->kvs().empty()) return {};
   Entry entry = entry_of(found->kvs(0));
   if (printer.is_long()) {
-    const auto origins = view.store.origins({entry.mod_revision});
-    if (!origins) return origins.error();
-    entry.mod_time = origins->front().time;
+    const auto time = view.source.mod_time(key, entry.mod_revision);
+    if (!time) return time.error();
+    entry.mod_time = *time;
   }
   return printer.print(entry);
 }
@@ -135,6 +134,7 @@ class ListCommand : public BrowseCommand {
     flags().add("long,l", is_long_,
                 "also show each key's size, revision, TTL and modification time");
     flags().add("rev", revision_, "list the keys as they were at this revision");
+    add_backup_flags();
   }
 
  protected:
@@ -155,9 +155,10 @@ class ListCommand : public BrowseCommand {
 
   Status browse(const Run& run, const std::vector<std::string>& args) final {
     const std::string typed = args.empty() ? "" : args[0];
-    const auto revision = run.revision(time_, revision_);
+    const Scope scope{has_wildcard(typed) ? Pattern{typed}.prefix() : typed};
+    const auto revision = run.source().select(scope, time_, revision_);
     if (!revision) return revision.error();
-    View view{run.store, *revision};
+    View view{run.source(), *revision};
     EntryPrinter printer{run, content()};
     const auto is_folder = names_folder(view, typed);
     if (!is_folder) return is_folder.error();
@@ -174,16 +175,16 @@ class ListCommand : public BrowseCommand {
     if (!listed && listed.error().message.empty()) return {};
     if (!listed) return listed;
     // A script for etcdctl 3.3 expects v2, and must not take its tree for empty.
-    const bool may_mean_v2 = printer.is_empty() && *revision == 0 && !has_wildcard(typed);
-    if (may_mean_v2 && has_v2_keys(run.context, run.store.client(), typed)) {
+    const bool may_mean_v2 =
+        printer.is_empty() && *revision == 0 && !has_backup() && !has_wildcard(typed);
+    if (may_mean_v2 && has_v2_keys(run.context, run.store().client(), typed)) {
       return Error{Code::not_found,
                    fmt::format("only the v2 API has keys at {}. Set ETCDCTL_API=2, or run: {}",
                                go_quoted(typed.empty() ? "/" : typed),
                                run.command("--v2 ls " + shell_word(typed.empty() ? "/" : typed)))};
     }
     printer.end(view.revision);
-    v3::warn_of_hidden_keys(run.store.client(), pattern.prefix(), run.store.deadline(),
-                            run.context.err());
+    run.source().warn_of_hidden_keys(pattern.prefix(), run.context.err());
     if (printer.is_empty()) run.hint(why_empty(run, view, typed));
     return {};
   }

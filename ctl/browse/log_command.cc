@@ -1,7 +1,4 @@
-#include <algorithm>
-#include <limits>
 #include <ostream>
-#include <span>
 #include <unistd.h>
 
 #include <fmt/format.h>
@@ -10,28 +7,17 @@
 #include "common/text/go_text.h"
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
-#include "ctl/browse/read/past_watch.h"
 #include "ctl/v3/client/time_flag.h"
 
 namespace quorate::ctl::browse {
 namespace {
 
-// A watch goes forward, and the log backward. So the log watches one window of revisions after the
-// other, and holds the keys of one window in memory.
-constexpr std::int64_t kFirstLogWindow = 4096;
-constexpr std::int64_t kLogWindowMax = std::int64_t{1} << 20;
-
 // The changes to list. A change whose time is unknown passes the test of the times.
 struct LogQuery {
-  Scope scope;
-  std::int64_t first = 1;  // revisions
-  std::int64_t last = 0;
-  std::int64_t since = 0;  // Unix times
-  std::int64_t until = std::numeric_limits<std::int64_t>::max();
+  Span span;
   std::int64_t limit = 0;
-  std::string user{};         // empty: all
-  bool shows_user = false;    // in the table
-  bool is_compacted = false;  // the whole range is gone
+  std::string user{};       // empty: all
+  bool shows_user = false;  // in the table
 };
 
 class LogListing {
@@ -40,18 +26,13 @@ class LogListing {
       : run_{run}, query_{std::move(query)}, json_{"changes", run.context.out()} {}
 
   Status list() {
-    std::int64_t window = kFirstLogWindow;
-    for (std::int64_t last = query_.last; last >= query_.first && goes_on() && !is_compacted_;) {
-      const std::int64_t first = std::max(query_.first, last - window + 1);
-      auto past = watch_past(run_.store, query_.scope, first, last);
-      if (!past) return past.error();
-      std::ranges::stable_sort(past->changes, std::greater{}, &Change::revision);
-      if (Status printed = print(past->changes); !printed) return printed;
-      is_compacted_ = past->is_compacted;
-      last = first - 1;
-      window = std::min(window * 4, kLogWindowMax);
-    }
-    end();
+    const auto coverage = run_.source().visit_changes(
+        query_.span, [this](const Change& change, const Origin& origin) {
+          print(change, origin);
+          return goes_on();
+        });
+    if (!coverage) return coverage.error();
+    end(*coverage);
     return {};
   }
 
@@ -63,22 +44,11 @@ class LogListing {
   // The output fails if the reader of a pipe has had enough.
   [[nodiscard]] bool goes_on() const { return !has_more_ && run_.context.out().good(); }
 
-  Status print(std::span<const Change> changes) {
-    while (!changes.empty() && goes_on()) {
-      const auto part = changes.first(std::min(changes.size(), Store::kOriginsMax));
-      std::vector<std::int64_t> revisions(part.size());
-      std::ranges::transform(part, revisions.begin(), &Change::revision);
-      const auto origins = run_.store.origins(revisions);
-      if (!origins) return origins.error();
-      for (std::size_t i = 0; i < part.size(); ++i) print(part[i], (*origins)[i]);
-      changes = changes.subspan(part.size());
-    }
-    return {};
-  }
-
   [[nodiscard]] bool matches(const Origin& origin) {
-    if (origin.time != 0 && (origin.time < query_.since || origin.time > query_.until))
-      return false;
+    const std::chrono::sys_seconds time{std::chrono::seconds{origin.time}};
+    const bool is_outside =
+        time < query_.span.since.value_or(time) || time > query_.span.until.value_or(time);
+    if (origin.time != 0 && is_outside) return false;
     if (query_.user.empty()) return true;
     if (origin.author == Origin::Author::unknown || origin.author == Origin::Author::no_auth)
       ++nameless_;
@@ -96,14 +66,18 @@ class LogListing {
       out.add("revision", change.revision)
           .add("time", time_json(origin.time))
           .add("change", name_of(change.kind));
+      out.add_unless_empty("deleted_after", origin.deleted_after);
       add_author(origin, out);
       json_.add(out.add_bytes("key", change.key));
     } else {
       if (printed_ == 0) print_row("REVISION", "TIME", "CHANGE", "USER", "KEY");
-      print_row(std::to_string(change.revision), time_text(origin.time), name_of(change.kind),
-                author_word(origin), run_.style.key(change.key));
+      const std::string first =
+          origin.deleted_after == 0 ? "" : fmt::format("{}-", origin.deleted_after + 1);
+      print_row(first + std::to_string(change.revision), time_text(origin.time),
+                name_of(change.kind), author_word(origin), run_.style.key(change.key));
     }
     ++printed_;
+    oldest_ = change.revision;
     if (origin.time == 0) has_unknown_times_ = true;
     if (origin.author == Origin::Author::user) has_users_ = true;
   }
@@ -116,19 +90,16 @@ class LogListing {
     out << key << '\n';
   }
 
-  void end() {
-    if (run_.style.is_json) {
-      json_.end(json::Object{}
-                    .add("more", has_more_)
-                    .add_unless_empty("compacted", is_compacted_ && !has_more_));
-      return;
+  void end(Coverage coverage) {
+    if (!run_.style.is_json) {
+      if (printed_ == 0 && !coverage.is_compacted) run_.hint("No matching changes.");
+      if (has_users_ && !query_.shows_user)
+        run_.hint("Add --show-user to see who made the changes.");
     }
-    if (printed_ == 0 && !is_compacted_) run_.hint("No matching changes.");
-    if (has_users_ && !query_.shows_user) run_.hint("Add --show-user to see who made the changes.");
-    if (has_more_) {
-      run_.hint("There are older changes. Raise --limit to see them.");
-    } else if (is_compacted_) {
-      run_.warn_of_compaction();
+    coverage.has_more = has_more_;
+    run_.end_changes(coverage, oldest_, json_);
+    if (coverage.last_revision != 0 && (query_.span.until || query_.span.last != 0)) {
+      run_.context.err() << "Warning: the backups end before the requested range does\n";
     }
   }
 
@@ -136,9 +107,9 @@ class LogListing {
   const LogQuery query_;
   JsonList json_;
   std::int64_t printed_ = 0;
+  std::int64_t oldest_ = 0;  // the last revision that was printed
   std::int64_t nameless_ = 0;
   bool has_more_ = false;
-  bool is_compacted_ = query_.is_compacted;
   bool has_unknown_times_ = false;
   bool has_users_ = false;
 };
@@ -155,6 +126,7 @@ class LogCommand final : public BrowseCommand {
              .examples = "  quoratectl log --since 1h\n"
                          "  quoratectl log app/ --limit 20\n"
                          "  quoratectl log app/ --user-name bob\n"
+                         "  quoratectl log app/ --from-file /backups --since 02:00\n"
                          "  quoratectl log --since '2026-12-24 14:00' --until '2026-12-24 15:00'",
              .group = Group::key_value}} {
     flags().add("from-revision", from_, "list only the changes after this revision");
@@ -164,6 +136,7 @@ class LogCommand final : public BrowseCommand {
     flags().add("show-user", shows_user_,
                 "show the USER column even if the output is a pipe or a file");
     flags().add("exact", is_exact_, "list only the changes of the key that equals [prefix]");
+    add_backup_flags();
   }
 
  private:
@@ -183,10 +156,15 @@ class LogCommand final : public BrowseCommand {
 
   Status browse(const Run& run, const std::vector<std::string>& args) override {
     if (Status visible = check_user_is_visible(run); !visible) return visible;
-    const auto asked = query(run, {args.empty() ? "" : args[0], is_exact_});
-    if (!asked) return with_advice(asked.error());
-    LogListing listing{run, *asked};
-    if (const Status listed = listing.list(); !listed) return with_advice(listed.error());
+    const Span span{
+        {args.empty() ? "" : args[0], is_exact_}, from_, to_, since_.time(), until_.time()};
+    // Scripts count the columns.
+    const bool shows_user =
+        shows_user_ || !user_.empty() || (is_terminal(STDOUT_FILENO) && !has_backup());
+    LogListing listing{run, {span, limit_, user_, shows_user}};
+    if (const Status listed = listing.list(); !listed) {
+      return has_backup() ? listed.error() : with_advice(listed.error());
+    }
     if (listing.has_unknown_times() && (since_.was_given() || until_.was_given())) {
       run.context.err()
           << "Warning: the changes whose time is unknown may be outside the requested time range\n";
@@ -201,7 +179,7 @@ class LogCommand final : public BrowseCommand {
   // An empty list would claim that the user has changed nothing.
   [[nodiscard]] Status check_user_is_visible(const Run& run) const {
     if (user_.empty()) return {};
-    const auto only = run.store.only_visible_user();
+    const auto only = run.store().only_visible_user();
     if (!only) return only.error();
     if (only->empty() || *only == user_) return {};
     return Error{
@@ -213,34 +191,6 @@ class LogCommand final : public BrowseCommand {
   [[nodiscard]] static Error with_advice(const Error& error) {
     if (!client::mentions(error.message, client::kPermissionDenied)) return error;
     return {error.code, "etcdserver: permission denied. Name a prefix whose keys you may all read"};
-  }
-
-  Result<LogQuery> query(const Run& run, const Scope& scope) const {
-    const auto newest = run.store.readable_revision(0, scope.prefix);
-    if (!newest) return newest.error();
-    LogQuery out{.scope = scope,
-                 .first = std::min(from_, *newest) + 1,
-                 .last = to_ == 0 ? *newest : std::min(to_, *newest),
-                 .limit = limit_,
-                 .user = user_};
-    // Scripts count the columns.
-    out.shows_user = shows_user_ || !user_.empty() || is_terminal(STDOUT_FILENO);
-    v3::Client& client = run.store.client();
-    if (const auto since = since_.time()) {
-      const auto before = *since - std::chrono::seconds{1};
-      const auto bounds = v3::revision_bounds(client, before, run.store.deadline());
-      if (!bounds) return bounds.error();
-      if (*bounds) out.first = (*bounds)->earliest + 1;
-      out.since = since->time_since_epoch().count();
-    }
-    if (const auto until = until_.time()) {
-      const auto bounds = v3::revision_bounds(client, *until, run.store.deadline());
-      if (!bounds) return bounds.error();
-      if (*bounds) out.last = std::min(out.last, (*bounds)->latest);
-      out.is_compacted = *bounds && (*bounds)->latest < (*bounds)->compacted;
-      out.until = until->time_since_epoch().count();
-    }
-    return out;
   }
 
   const FlagSet& own_flags_ = flags();

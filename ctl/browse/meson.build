@@ -1,6 +1,9 @@
 # Commands that look at keys and their history, and put old values back.
 ctl_browse_lib = static_library(
   'ctl_browse',
+  'backup/backup_changes.cc',
+  'backup/backup_source.cc',
+  'backup/backup_state.cc',
   'browse_command.cc',
   'diff_command.cc',
   'draft.cc',
@@ -13,10 +16,11 @@ ctl_browse_lib = static_library(
   'read/cursor.cc',
   'read/history.cc',
   'read/past_watch.cc',
-  'read/snapshot_side.cc',
+  'read/source.cc',
+  'read/spool.cc',
   'read/store.cc',
   'read/walk.cc',
-  'spool.cc',
+  'source_flags.cc',
   'text/edited_value.cc',
   'text/line_diff.cc',
   'text/shown.cc',

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "common/function_ref.h"
+#include "ctl/browse/read/spool.h"
 #include "ctl/browse/read/store.h"
-#include "ctl/browse/spool.h"
 
 namespace quorate::ctl::browse {
 

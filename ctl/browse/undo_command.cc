@@ -22,6 +22,7 @@ namespace quorate::ctl::browse {
 namespace {
 
 constexpr std::int64_t kListedStepsMax = 40;  // without --dry-run
+constexpr const char* kNothingChanged = ". Nothing was changed";
 
 struct UndoOptions {
   std::int64_t revision = 0;
@@ -39,6 +40,7 @@ class Undoing {
       : run_{run},
         options_{std::move(options)},
         newest_{newest},
+        backup_{run.sources.backup ? &run.sources.backup->state() : nullptr},
         // With JSON, the words for people go to standard error.
         words_{run.style.is_json ? run.context.err() : run.context.out()},
         has_words_{!run.style.is_json || !(options_.is_dry_run || options_.is_confirmed)},
@@ -47,12 +49,14 @@ class Undoing {
         plan_{temp_directory(run.context.invocation().variable("TMPDIR"))} {}
 
   Status undo(const Scope& scope) {
-    if (options_.time && has_words_) {
+    if (backup_ != nullptr) {
+      if (Status checked = introduce_backup(scope); !checked) return checked;
+    } else if (options_.time && has_words_) {
       words_ << fmt::format("At {} the store had revision {}.\n", local_time(*options_.time),
                             options_.revision);
     }
-    View then{run_.store, options_.revision};
-    View now{run_.store, newest_};
+    View then{run_.source(), options_.revision};
+    View now{run_.store(), newest_};
     Cursor before{then, scope};
     Cursor after{now, scope};
     const bool is_prefix = scope.range_end.empty() && !options_.pattern;
@@ -67,13 +71,13 @@ class Undoing {
     if (!keys) return Error{keys.error().code, keys.error().message + kNothingChanged};
     if (*keys == 0 && !scope.prefix.empty()) {
       note_included_change(scope);
-      return Error{Code::not_found,
-                   no_match_text(run_.store, scope, options_.revision, newest_) + kNothingChanged};
+      return Error{Code::not_found, no_match_text(run_.store(), scope, options_.revision, newest_) +
+                                        kNothingChanged};
     }
     if (has_words_) print_sum();
     if (options_.time || writes() + skips_ == 0) note_included_change(scope);
     if (!neighbour_.empty()) run_.warn_of_neighbour(scope.prefix, neighbour_);
-    Status done = run_.store.check_quota(growth_);
+    Status done = run_.store().check_quota(growth_);
     if (!done) done = Error{done.error().code, done.error().message + kNothingChanged};
     if (done && !options_.is_dry_run && writes() > 0) done = confirm_and_write();
     if (run_.style.is_json) end_json();
@@ -84,8 +88,6 @@ class Undoing {
   }
 
  private:
-  static constexpr const char* kNothingChanged = ". Nothing was changed";
-
   [[nodiscard]] std::int64_t writes() const { return creations_ + changes_ + deletions_; }
 
   [[nodiscard]] bool selects(const std::string& key) const {
@@ -96,23 +98,60 @@ class Undoing {
     return options_.time ? options_.time->time_since_epoch().count() : 0;
   }
 
-  // People paste the time or the revision of a mistake from `log`, but that state includes the
-  // mistake. A note is not worth a failure, so errors are ignored.
-  void note_included_change(const Scope& scope) {
+  // A backup's revisions may mean nothing to the server: it may be of another cluster, or from
+  // before a restore. So the plan compares only values and leases.
+  Status introduce_backup(const Scope& scope) {
+    const offline::StateFacts& facts = backup_->facts();
+    if (std::ranges::none_of(backup_->find("", v3::kOpenRangeEnd),
+                             [this](const auto* each) { return selects(each->first); })) {
+      note_included_change(scope);
+      return Error{Code::not_found,
+                   fmt::format("the backup has none of these keys at revision {}. Check the backup "
+                               "and its time; to delete the keys, use `del`{}",
+                               facts.revision, kNothingChanged)};
+    }
+    std::string when = ", and does not record its time";
+    if (facts.file_time != 0)
+      when = "; its file was last modified at " + time_text(facts.file_time);
+    if (facts.time != 0) when = ", as of " + time_text(facts.time);
+    if (has_words_) words_ << fmt::format("The backup has revision {}{}.\n", facts.revision, when);
+    const auto probe = run_.store().get(first_key(scope.prefix));
+    if (!probe) return probe.error();
+    if (const auto own = probe->header().cluster_id(); facts.cluster != 0 && facts.cluster != own) {
+      words_.flush();
+      run_.context.err() << fmt::format(
+          "Warning: the backup is of cluster {:x}, and the server is in cluster {:x}.\n",
+          facts.cluster, own);
+    }
+    return {};
+  }
+
+  // The changes of the very revision or second that the user has named. A note is not worth a
+  // failure, so errors are ignored.
+  Past included_changes(const Scope& scope) {
+    if (backup_ != nullptr) return {backup_->last_changes()};
     std::int64_t first = options_.revision;
     std::int64_t compacted = 0;
     if (options_.time) {
       const auto before = v3::revision_bounds(
-          run_.store.client(), *options_.time - std::chrono::seconds{1}, run_.store.deadline());
-      if (!before || !*before) return;
+          run_.store().client(), *options_.time - std::chrono::seconds{1}, run_.store().deadline());
+      if (!before || !*before) return {};
       first = (*before)->latest + 1;
       compacted = (*before)->compacted;
     }
-    if (first > options_.revision) return;
-    auto past = watch_past(run_.store, scope, first, options_.revision);
-    if (past) std::erase_if(past->changes, [&](const Change& each) { return !selects(each.key); });
-    if (!past || past->changes.empty()) return;
-    const Change& last = past->changes.back();
+    if (first > options_.revision) return {};
+    auto past = watch_past(run_.store(), scope, first, options_.revision);
+    if (!past) return {};
+    return {std::move(past->changes), first <= compacted};
+  }
+
+  // People paste the time or the revision of a mistake from `log`, but that state includes the
+  // mistake.
+  void note_included_change(const Scope& scope) {
+    Past past = included_changes(scope);
+    std::erase_if(past.changes, [&](const Change& each) { return !selects(each.key); });
+    if (past.changes.empty()) return;
+    const Change& last = past.changes.back();
     words_.flush();
     std::ostream& err = run_.context.err();
     err << fmt::format(
@@ -121,12 +160,12 @@ class Undoing {
         last.revision, name_of(last.kind), run_.style.key(last.key),
         options_.time ? " in that very second" : "", last.revision - 1);
     // A loop of deletions makes many revisions in one second.
-    const std::int64_t earliest = past->changes.front().revision;
-    if (earliest == last.revision || first <= compacted) return;
+    const std::int64_t earliest = past.changes.front().revision;
+    if (earliest == last.revision || past.is_compacted) return;
     err << fmt::format(
         "That second has {} of these keys. To revert to the state before all of them, use "
         "--to-revision {}.\n",
-        counted(std::ssize(past->changes), "change"), earliest - 1);
+        counted(std::ssize(past.changes), "change"), earliest - 1);
   }
 
   Status plan_step(const Difference& difference) {
@@ -139,7 +178,7 @@ class Undoing {
       return options_.is_dry_run ? Status{} : plan_.add_deletion(key, mod_revision);
     }
     std::int64_t lease = old->lease;
-    const auto left = lease == 0 ? Result<std::int64_t>{0} : run_.store.seconds_left(lease);
+    const auto left = lease == 0 ? Result<std::int64_t>{0} : run_.store().seconds_left(lease);
     if (!left) return left.error();
     const char* const note = *left < 0 ? "its lease is gone" : "";
     if (*left < 0) {
@@ -190,8 +229,9 @@ class Undoing {
       words_ << "Nothing to restore from revision " << options_.revision << ".\n";
     } else {
       words_ << fmt::format(
-          "From revision {} back to {}: {} to create, {} to change, {} to delete.\n", newest_,
-          options_.revision, creations_, changes_, deletions_);
+          "From revision {} back to {}{}: {} to create, {} to change, {} to delete.\n", newest_,
+          backup_ != nullptr ? "the backup's " : "", options_.revision, creations_, changes_,
+          deletions_);
     }
     if (skips_ > 0) {
       words_ << counted(skips_, "key")
@@ -213,7 +253,7 @@ class Undoing {
     }
     words_.flush();
     const Status written =
-        plan_.carry_out(run_.store, [&](const std::string& key, StepResult result) {
+        plan_.carry_out(run_.store(), [&](const std::string& key, StepResult result) {
           on_step(key, result);
           return Status{};
         });
@@ -249,12 +289,14 @@ class Undoing {
     sums.add_unless_empty("from_revision", newest_)
         .add_unless_empty("to_revision", options_.revision);
     if (options_.time) sums.add("to_time", time_json(unix_time()));
+    if (backup_ != nullptr) sums.add("backup_time", time_json(backup_->facts().time));
     json_.end(sums.add("planned", writes()).add("skipped", skips_).add("done", done_));
   }
 
   const Run& run_;
   const UndoOptions options_;
   const std::int64_t newest_;
+  const BackupState* const backup_;  // null: the old keys come from the server
   std::ostream& words_;
   const bool has_words_;
   JsonList json_;
@@ -273,15 +315,23 @@ class Undo final : public BrowseCommand {
  public:
   Undo()
       : BrowseCommand{
-            {.use = "undo (--to-revision <revision> | --to-time <time>) [options] <prefix>",
+            {.use = "undo (--to-revision <revision> | --to-time <time> | --from-file <backup>) "
+                    "[options] <prefix>",
              .summary = "Revert keys to a revision or a time",
              .description =
                  "Gives the keys that begin with <prefix> the values that they had at a revision, "
                  "and deletes\nthose that did not exist then. Shows the plan and asks first. A key "
                  "that somebody else changes\nin the meantime is named and left as it is. The "
-                 "command can be run again.",
+                 "command can be run again.\n\n"
+                 "With --from-file, the old keys come from a backup, which is verified before the "
+                 "first write. A\n"
+                 "backup directory or a bucket also needs a revision or a time. The command "
+                 "refuses if the backup\n"
+                 "has none of the keys. Users, roles and v2 keys are not restored.",
              .examples = "  quoratectl undo --to-revision 120 app/ --dry-run\n"
                          "  quoratectl undo --to-time '10 minutes ago' app/\n"
+                         "  quoratectl undo app/ --from-file backup.db\n"
+                         "  quoratectl undo app/ --from-file /backups --to-time 02:14\n"
                          "  quoratectl undo --to-revision 120 --exact app/port --yes\n"
                          "  quoratectl undo --to-revision 120 --range a m   # a <= key < m",
              .group = Group::key_value}} {
@@ -296,12 +346,16 @@ class Undo final : public BrowseCommand {
     flags().add("ignore-gone-leases", options_.ignores_gone_leases,
                 "also restore keys whose lease is gone; such a key keeps the lease that it has "
                 "now, or has none");
+    add_backup_flags();
   }
 
  private:
   [[nodiscard]] std::string mistake(const std::vector<std::string>& args) const override {
     if (std::string wrong = time_.mistake(); !wrong.empty()) return wrong;
-    if (options_.revision <= 0 && !time_.was_given()) {
+    // --to-revision 0 must not select the end of the backup.
+    const bool may_lack_revision =
+        time_.was_given() || (has_backup() && !find_flag("--to-revision")->was_given);
+    if (options_.revision <= 0 && !may_lack_revision) {
       return "undo needs --to-revision or --to-time. The `log` command shows revisions and times";
     }
     if (is_all_ && (is_exact_ || !args.empty())) return "--all takes no prefix and no --exact";
@@ -323,16 +377,28 @@ class Undo final : public BrowseCommand {
   }
 
   [[nodiscard]] std::vector<v3::TimeFlag*> time_flags() override { return {&time_}; }
+  [[nodiscard]] ServerUse server_use() const override { return ServerUse::writes; }
 
   Status browse(const Run& run, const std::vector<std::string>& args) override {
     Scope scope{is_all_ ? "" : args[0], is_exact_};
     if (is_range_ || is_from_key_) scope.range_end = is_range_ ? args[1] : v3::kOpenRangeEnd;
     if (is_pattern_) scope.prefix = options_.pattern.emplace(args[0]).prefix();
-    const auto old = run.readable_revision(time_, options_.revision, scope.prefix);
+    if (has_backup()) {
+      if (run.sources.backup->reader().is_folder() && options_.revision == 0 &&
+          !time_.was_given()) {
+        return Error{Code::invalid_argument,
+                     "the newest state of these backups may include the mistake: add --to-revision "
+                     "or --to-time. `log --from-file` shows revisions and times"};
+      }
+      // A server that is down or denies the keys must show before a long download.
+      const auto reached = run.store().readable_revision(0, scope.prefix);
+      if (!reached) return reached.error();
+    }
+    const auto old = run.source().select_readable(scope, time_, options_.revision);
     if (!old) return old.error();
     options_.revision = *old;
     options_.time = time_.time();
-    const auto newest = run.store.readable_revision(0, scope.prefix);
+    const auto newest = run.store().readable_revision(0, scope.prefix);
     if (!newest) return newest.error();
     return Undoing{run, options_, *newest}.undo(scope);
   }

@@ -9,6 +9,7 @@
 #include "common/text/printable.h"
 #include "common/text/utf8.h"
 #include "ctl/browse/read/cursor.h"
+#include "ctl/browse/read/store.h"
 #include "ctl/completion/typed_line.h"
 #include "ctl/contexts/context_file.h"
 #include "ctl/shell/io/input_file.h"

@@ -94,7 +94,8 @@ class Copying {
 };
 
 Status Copying::read_plan(std::int64_t overwritable_revision) {
-  plan_.emplace(options_, run_.store, temp_directory(run_.context.invocation().variable("TMPDIR")));
+  plan_.emplace(options_, run_.store(),
+                temp_directory(run_.context.invocation().variable("TMPDIR")));
   named_.clear();
   Status read =
       plan_->read(overwritable_revision, progress_, [&](const std::string& key, CopyAction action) {
@@ -146,14 +147,14 @@ Status Copying::check_plan() {
                              named_keys(counts.conflicts))};
   }
   // This comes before fits_server(), whose request counts against the quota too.
-  if (counts.keys() > 0) return run_.store.check_quota(plan_->growth());
+  if (counts.keys() > 0) return run_.store().check_quota(plan_->growth());
   const std::string from = go_quoted(options_.from);
   if (options_.is_prefix) return Error{Code::not_found, "no key begins with " + from};
   return Error{Code::not_found, "no key is named " + from + prefix_advice()};
 }
 
 std::string Copying::prefix_advice() {
-  browse::View view{run_.store};
+  browse::View view{run_.store()};
   const auto has_keys = [&](const std::string& prefix) {
     const auto found = browse::has_keys(view, prefix);
     return found && *found;
@@ -171,7 +172,7 @@ std::string Copying::prefix_advice() {
 
 // A plain put takes a slightly larger value than a transaction, but could replace another's write.
 Status Copying::check_largest() {
-  const auto fits = fits_server(run_.store, plan_->largest_step());
+  const auto fits = fits_server(run_.store(), plan_->largest_step());
   if (!fits) return fits.error();
   if (*fits) return {};
   return Error{Code::out_of_range,
@@ -187,7 +188,7 @@ Status Copying::preview() {
   Result<bool> is_atomic = !has_writes;
   if (has_writes) {
     for (const pb::TxnRequest& form : plan_->atomic_forms()) {
-      if (is_atomic && !*is_atomic) is_atomic = fits_server(run_.store, form);
+      if (is_atomic && !*is_atomic) is_atomic = fits_server(run_.store(), form);
     }
     if (!is_atomic) checked = is_atomic.error();
     if (is_atomic && !*is_atomic) checked = check_largest();
@@ -228,7 +229,7 @@ Status Copying::write() {
 
 Result<StepResult> Copying::write_at_once() {
   for (const pb::TxnRequest& form : plan_->atomic_forms()) {
-    const auto response = run_.store.txn(form);
+    const auto response = run_.store().txn(form);
     const auto result = browse::result_of(response);
     if (result == StepResult::too_large) continue;
     if (result) return *result;
@@ -287,8 +288,9 @@ Status Copying::move_in_passes() {
 
 Status Copying::carry_out() {
   steps_ = 0;
-  return plan_->steps().carry_out(
-      run_.store, [&](const std::string& key, StepResult result) { return on_step(key, result); });
+  return plan_->steps().carry_out(run_.store(), [&](const std::string& key, StepResult result) {
+    return on_step(key, result);
+  });
 }
 
 // A move leaves a changed key to its next pass. A key whose lease is gone has expired with it.

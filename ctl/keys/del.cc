@@ -79,7 +79,8 @@ Outcome<std::int64_t> DeletionPreview::print_range(v3::Client& client) {
 }
 
 Outcome<std::int64_t> DeletionPreview::print_matches(v3::Client& client) {
-  Matches matches{context_, client, request_.key(), 0};
+  browse::Store store{client, context_.flags().command_timeout};
+  Matches matches{context_, store, request_.key(), 0};
   pb::RangeRequest each;
   each.set_keys_only(!request_.prev_kv());
   while (context_.out()) {
@@ -120,8 +121,9 @@ class MatchDeletion {
  public:
   MatchDeletion(v3::Context& context, v3::Client& client, const pb::DeleteRangeRequest& request)
       : each_{request},
+        store_{client, context.flags().command_timeout},
         // The sizes of the values limit a batch, if its response has the values.
-        matches_{context, client, request.key(), 0,
+        matches_{context, store_, request.key(), 0,
                  request.prev_kv() ? browse::Content::details : browse::Content::names},
         output_{context},
         directory_{temp_directory(context.invocation().variable("TMPDIR"))} {}
@@ -138,6 +140,7 @@ class MatchDeletion {
   Outcome<> print();
 
   pb::DeleteRangeRequest each_;  // for one key
+  browse::Store store_;
   Matches matches_;
   PageOutput output_;
   const std::string directory_;
@@ -155,7 +158,7 @@ Outcome<std::int64_t> MatchDeletion::run() {
     return Failure{kExitError, planned.error().message};
   }
   const Status written = plan_.carry_out(
-      matches_.store(),
+      store_,
       [&](const std::string& key, browse::StepResult result) { return on_step(key, result); },
       [&](const pb::TxnResponse& response) { return on_written(response); });
   matches_.progress().clear();

@@ -5,6 +5,7 @@
 #include "common/text/go_text.h"
 #include "common/text/shell_word.h"
 #include "ctl/browse/browse_command.h"
+#include "ctl/keys/backup_output.h"
 #include "ctl/keys/commands.h"
 #include "ctl/keys/matches.h"
 #include "ctl/keys/page_output.h"
@@ -12,7 +13,6 @@
 #include "ctl/shell/text/table.h"
 #include "ctl/v3/client/error_text.h"
 #include "ctl/v3/client/key_range.h"
-#include "ctl/v3/client/range_reader.h"
 #include "ctl/v3/client/time_flag.h"
 #include "ctl/v3/commands/kv_requests.h"
 #include "ctl/v3/context.h"
@@ -26,9 +26,9 @@ namespace {
 // pass the revision filters, whatever the limit.
 class MatchReading {
  public:
-  MatchReading(v3::Context& context, v3::Client& client, pb::RangeRequest request)
+  MatchReading(v3::Context& context, browse::Source& source, pb::RangeRequest request)
       : context_{context},
-        matches_{context, client, request.key(), request.revision()},
+        matches_{context, source, request.key(), request.revision()},
         output_{context},
         limit_{request.limit()},
         each_{std::move(request)} {}
@@ -124,6 +124,7 @@ class Get final : public v3::ClientCommand {
     flags().add("pattern", is_pattern_, "get the keys that match <key>, a pattern as in ls");
     flags().add("must-exist", must_exist_, "exit with status 8 if no key is found");
     flags().add("raw", is_raw_, v3::kRawHelp);
+    source_.add_to(flags());
   }
 
   Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override {
@@ -141,20 +142,22 @@ class Get final : public v3::ClientCommand {
       if (auto checked = check_pattern_flags(args, *request); !checked) return checked;
     }
     const bool has_pages = is_pattern_ || is_decoded_in_pages(*request);
-    const auto client = has_pages ? browse::connect_for_pages(context) : context.connect();
-    if (!client) return client.error();
+    if (auto prepared = source_.prepare(context); !prepared) return prepared;
+    const auto sources = source_.open(context, {&time_}, [&] {
+      return has_pages ? browse::connect_for_pages(context) : context.connect();
+    });
+    if (!sources) return sources.error();
+    browse::Source& source = sources->named();
     auto decoder = decode_.decoder(context.flags().output, context.err());
     if (!decoder) return decoder.error();
-    if (const auto read = time_.read_clock(**client, context.deadline()); !read)
-      return read.error();
-    const auto revision = time_.revision(**client, context.deadline(), request->revision());
+    const auto revision = source.select(scope_of(*request), time_, request->revision());
     if (!revision) return Failure{kExitError, revision.error().message};
     request->set_revision(*revision);
     if (*revision == 0) decoder->add_resource_versions();
     if (get_.print_value_only) decoder->separate_documents();
-    const auto is_found = is_pattern_ ? print_matches(context, **client, *request, *decoder)
-                          : has_pages ? print_pages(context, **client, *request, *decoder)
-                                      : print_range(context, **client, *request, *decoder);
+    const auto is_found = is_pattern_ ? print_matches(context, source, *request, *decoder)
+                          : has_pages ? print_pages(context, source, *request, *decoder)
+                                      : print_range(context, *sources, *request, *decoder);
     if (!is_found) return is_found.error();
     if (must_exist_ && !*is_found) return v3::no_key(args[0]);
     return decoder->finish();
@@ -163,6 +166,10 @@ class Get final : public v3::ClientCommand {
  private:
   [[nodiscard]] Outcome<> check_pattern_flags(const std::vector<std::string>& args,
                                               const pb::RangeRequest& request) const;
+  [[nodiscard]] browse::Scope scope_of(const pb::RangeRequest& request) const {
+    if (is_pattern_) return {Pattern{request.key()}.prefix()};
+    return {request.key(), request.range_end().empty(), request.range_end()};
+  }
   Outcome<> choose_values(v3::Printer& printer) const;
   [[nodiscard]] bool is_decoded_in_pages(const pb::RangeRequest& request) const {
     return decode_.is_asked() && !request.range_end().empty() && request.limit() <= 0 &&
@@ -170,11 +177,11 @@ class Get final : public v3::ClientCommand {
            request.sort_order() != pb::RangeRequest::DESCEND && !get_.stream;
   }
   // These three return true if a key was found.
-  Outcome<bool> print_range(v3::Context& context, v3::Client& client,
+  Outcome<bool> print_range(v3::Context& context, const browse::Sources& sources,
                             const pb::RangeRequest& request, v3::Decoder& decoder);
-  Outcome<bool> print_pages(v3::Context& context, v3::Client& client,
+  Outcome<bool> print_pages(v3::Context& context, browse::Source& source,
                             const pb::RangeRequest& request, v3::Decoder& decoder) const;
-  Outcome<bool> print_matches(v3::Context& context, v3::Client& client,
+  Outcome<bool> print_matches(v3::Context& context, browse::Source& source,
                               const pb::RangeRequest& request, v3::Decoder& decoder);
   static Result<pb::RangeResponse> stream(v3::Client& client, const pb::RangeRequest& request,
                                           v3::Deadline deadline);
@@ -183,6 +190,7 @@ class Get final : public v3::ClientCommand {
   bool hint_at_prefix(v3::Context& context, v3::Client& client, pb::RangeRequest request);
 
   v3::GetFlags get_;
+  browse::SourceFlags source_;
   bool is_pattern_ = false;
   bool must_exist_ = false;
   bool is_raw_ = false;
@@ -213,22 +221,28 @@ Outcome<> Get::choose_values(v3::Printer& printer) const {
   return {};
 }
 
-Outcome<bool> Get::print_range(v3::Context& context, v3::Client& client,
+Outcome<bool> Get::print_range(v3::Context& context, const browse::Sources& sources,
                                const pb::RangeRequest& request, v3::Decoder& decoder) {
+  if (sources.backup && !is_raw_ && !get_.count_only) {
+    if (const auto chosen = choose_values(context.printer()); !chosen) return chosen.error();
+    return print_backup_range(*sources.backup, request, Header::with_revision, decoder,
+                              context.printer(), context.out());
+  }
   // RangeStream refuses a sort order, also one that the user has only implied.
   const bool has_implied_order =
       get_.order.empty() && request.sort_order() != pb::RangeRequest::NONE;
   const auto response = get_.stream && !has_implied_order
-                            ? stream(client, request, context.deadline())
-                            : client.call(rpc::kRange, request, context.deadline());
-  if (!response) return Failure{kExitError, v3::error_text(response.error())};
+                            ? stream(*sources.client, request, context.deadline())
+                            : sources.named().range(request);
+  if (!response) return Failure{kExitError, response.error().message};
   if (is_raw_) {
     const auto printed = v3::print_raw(*response, request.key(), context.out());
     return printed ? Outcome<bool>{true} : printed.error();
   }
   v3::Printer& printer = context.printer();
   if (const auto chosen = choose_values(printer); !chosen) return chosen.error();
-  if (response->count() == 0 && wants_hints(context.err())) {
+  if (response->count() == 0 && sources.client && wants_hints(context.err())) {
+    v3::Client& client = *sources.client;
     const bool is_one_key = request.range_end().empty();
     const bool has_hinted = is_one_key && hint_at_prefix(context, client, request);
     if (!has_hinted && (is_one_key || get_.prefix)) hint_at_v2(context, client, request);
@@ -240,28 +254,25 @@ Outcome<bool> Get::print_range(v3::Context& context, v3::Client& client,
   return get_.count_only ? response->count() > 0 : !response->kvs().empty();
 }
 
-Outcome<bool> Get::print_pages(v3::Context& context, v3::Client& client,
+Outcome<bool> Get::print_pages(v3::Context& context, browse::Source& source,
                                const pb::RangeRequest& request, v3::Decoder& decoder) const {
   if (const auto chosen = choose_values(context.printer()); !chosen) return chosen.error();
   bool is_found = false;
-  const auto read =
-      v3::read_range(client, request, context.flags().command_timeout,
-                     [&](const pb::RangeResponse& page) -> Outcome<> {
-                       is_found = is_found || !page.kvs().empty();
-                       if (!context.out())
-                         return Failure{kExitError, {}};  // main() reports the lost output
-                       return decoder.print(page, context.printer());
-                     });
+  const auto read = source.read_range(request, [&](const pb::RangeResponse& page) -> Outcome<> {
+    is_found = is_found || !page.kvs().empty();
+    if (!context.out()) return Failure{kExitError, {}};  // main() reports the lost output
+    return decoder.print(page, context.printer());
+  });
   if (!read) return read.error();
   return is_found;
 }
 
-Outcome<bool> Get::print_matches(v3::Context& context, v3::Client& client,
+Outcome<bool> Get::print_matches(v3::Context& context, browse::Source& source,
                                  const pb::RangeRequest& request, v3::Decoder& decoder) {
   if (const auto chosen = choose_values(context.printer()); !chosen) return chosen.error();
   const auto response = get_.count_only
-                            ? MatchReading{context, client, request}.count()
-                            : MatchReading{context, client, request}.print(get_, decoder);
+                            ? MatchReading{context, source, request}.count()
+                            : MatchReading{context, source, request}.print(get_, decoder);
   if (!response) return response.error();
   const auto printed = get_.count_only ? print_count(context, *response) : Outcome<>{};
   if (!printed) return printed.error();
@@ -317,7 +328,7 @@ Result<pb::RangeResponse> Get::stream(v3::Client& client, const pb::RangeRequest
         whole.MergeFrom(part->range_response());
         return {};
       });
-  if (!done) return done.error();
+  if (!done) return Error{done.error().code, v3::error_text(done.error())};
   return whole;
 }
 

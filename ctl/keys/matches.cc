@@ -10,7 +10,6 @@
 #include "common/text/shell_word.h"
 #include "ctl/browse/text/shown.h"
 #include "ctl/shell/io/hint.h"
-#include "ctl/v3/client/readable_range.h"
 
 namespace quorate::ctl::keys {
 namespace {
@@ -19,14 +18,13 @@ constexpr std::size_t kSmallPageBytes = std::size_t{2} << 20;  // the next page 
 
 }  // namespace
 
-Matches::Matches(v3::Context& context, v3::Client& client, const std::string& pattern,
+Matches::Matches(v3::Context& context, browse::Source& source, const std::string& pattern,
                  std::int64_t revision, browse::Content content)
     : context_{context},
       text_{pattern},
       pattern_{pattern},
       is_past_{revision != 0},
-      store_{client, context.flags().command_timeout},
-      view_{store_, revision},
+      view_{source, revision},
       walk_{view_, {pattern_, 0}, content},
       line_{context.err()},
       progress_{view_, pattern_.prefix(), line_} {
@@ -47,7 +45,7 @@ Result<std::optional<browse::Entry>> Matches::walk_to_key() {
   has_keys_ = has_keys_ || entry->has_value();
   if (has_keys_) return entry;
   // The walk omits the keys that the user may not read. A denial must not pass for a missing key.
-  const auto readable = store_.readable_revision(0, pattern_.prefix());
+  const auto readable = view_.source.readable_revision(0, pattern_.prefix());
   if (!readable) return readable.error();
   return entry;
 }
@@ -100,7 +98,7 @@ Result<pb::TxnResponse> Matches::read_waiting(pb::RangeRequest& request, std::si
     request.set_key(waiting_[i]);
     *reads.add_success()->mutable_request_range() = request;
   }
-  auto response = store_.txn(reads);
+  auto response = view_.source.ranges(reads);
   if (response) {
     waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(count));
     const bool is_small = response->ByteSizeLong() < kSmallPageBytes;
@@ -115,7 +113,7 @@ Result<pb::TxnResponse> Matches::read_waiting(pb::RangeRequest& request, std::si
 
 // A script that goes on with a watch needs the revision that was read, and not a later one.
 Result<pb::ResponseHeader> Matches::header() {
-  const auto response = store_.txn({});
+  const auto response = view_.source.ranges({});
   if (!response) return response.error();
   pb::ResponseHeader header = response->header();
   if (!is_past_) header.set_revision(view_.revision);
@@ -139,7 +137,7 @@ void Matches::report_omissions() {
         browse::Style{}.key(key));
     return;
   }
-  v3::warn_of_hidden_keys(store_.client(), pattern_.prefix(), store_.deadline(), context_.err());
+  view_.source.warn_of_hidden_keys(pattern_.prefix(), context_.err());
   if (folders_ == 0 || !wants_hints(context_.err())) return;
   context_.err() << fmt::format("The pattern also matches {}. For the keys in there, use {}\n",
                                 browse::counted(folders_, "folder"),

@@ -18,8 +18,8 @@ namespace pb = etcdserverpb;
 
 class Matches {
  public:
-  // Revision 0 is the newest. `context` and `client` must outlive this object.
-  Matches(v3::Context& context, v3::Client& client, const std::string& pattern,
+  // Revision 0 is the newest. `context` and `source` must outlive this object.
+  Matches(v3::Context& context, browse::Source& source, const std::string& pattern,
           std::int64_t revision, browse::Content content = browse::Content::names);
 
   // These two return nothing at the end.
@@ -37,7 +37,6 @@ class Matches {
   void report_omissions();
 
   [[nodiscard]] std::int64_t revision() const { return view_.revision; }
-  [[nodiscard]] browse::Store& store() { return store_; }
   // Clear it before printing.
   [[nodiscard]] ProgressLine& progress() { return line_; }
 
@@ -49,7 +48,6 @@ class Matches {
   const std::string text_;
   const Pattern pattern_;
   const bool is_past_;
-  browse::Store store_;
   browse::View view_;
   browse::Walk walk_;
   ProgressLine line_;

@@ -1,6 +1,8 @@
-# `get`, `put`, `del`, `cp` and `mv`. They use the pages and batches of ctl/browse.
+# `get`, `put`, `del`, `cp`, `mv`, `snapshot get` and `snapshot ls`.
+# They use the pages and batches of ctl/browse.
 ctl_keys_lib = static_library(
   'ctl_keys',
+  'backup_output.cc',
   'condition.cc',
   'copy_commands.cc',
   'copy_plan.cc',
@@ -10,6 +12,7 @@ ctl_keys_lib = static_library(
   'page_output.cc',
   'put.cc',
   'read_progress.cc',
+  'snapshot_commands.cc',
   'undo_note.cc',
   include_directories : root_inc,
   cpp_args : cold_args,

@@ -20,7 +20,7 @@ std::int64_t ReadProgress::count_all() const {
   request.set_range_end(v3::prefix_end(prefix_));
   request.set_revision(view_.revision);
   request.set_count_only(true);
-  const auto response = view_.store.range(request);
+  const auto response = view_.source.range(request);
   return response ? response->count() : 0;
 }
 

@@ -394,23 +394,28 @@ Status BucketBackups::download(const backup::Wanted& wanted, const DownloadOptio
 }
 
 Result<std::vector<std::string>> BucketBackups::download_spans(
-    const std::string& id, const DownloadOptions& options,
-    FunctionRef<Result<Index>(const backup::Catalog&)> take) {
-  const auto chosen = choose(id);
+    FunctionRef<bool(const backup::Point&)> is_before, const backup::Wanted& end,
+    const DownloadOptions& options, FunctionRef<Result<Index>(const backup::Catalog&)> take) {
+  const auto chosen = choose(end.history);
   if (!chosen) return chosen.error();
   const std::vector<Stored>& snapshots = (*chosen)->listing.snapshots;
   for (std::optional<Index> reached;;) {
-    const auto next = std::ranges::find_if(
+    auto next = std::ranges::find_if(
         snapshots, [&](const Stored& each) { return !reached || each.end.index > *reached; });
     if (next == snapshots.end()) break;
+    while (next + 1 != snapshots.end() && is_before(next[1].end)) ++next;
     const Index base = next->end.index;
+    const bool is_last = (end.revision && next->end.revision >= *end.revision) ||
+                         (end.time && next->end.time > *end.time);
+    backup::Wanted wanted = is_last ? backup::Wanted{.index = base} : end;
+    wanted.base = base;
     const auto read = [&](const backup::Catalog& found) -> Status {
-      const auto end = take(found);
-      if (!end) return end.error();
-      reached = std::max(base, *end);
+      const auto taken = take(found);
+      if (!taken) return taken.error();
+      reached = std::max(base, *taken);
       return {};
     };
-    const Status span = download_history(**chosen, {.base = base}, options, read);
+    const Status span = download_history(**chosen, wanted, options, read);
     const bool is_base_gone =
         std::ranges::none_of(snapshots, [&](const Stored& each) { return each.end.index == base; });
     if (!span && is_base_gone && !snapshots.empty()) continue;

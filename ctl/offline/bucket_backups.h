@@ -53,12 +53,12 @@ class BucketBackups {
   using Read = FunctionRef<Status(const backup::Catalog&)>;
   Status download(const backup::Wanted& wanted, const DownloadOptions& options, Read read);
 
-  // Downloads all that the history has, a span at a time and the oldest first. `take` gets the
-  // span's catalog like `read` above, and returns how far it could read. Returns warnings on what
-  // was passed over.
+  // Downloads the history from the last snapshot that `is_before` accepts up to the state `end`, a
+  // span at a time and the oldest first. `take` gets the span's catalog like `read` above, and
+  // returns the index up to which it needs nothing more. Returns warnings on what was passed over.
   Result<std::vector<std::string>> download_spans(
-      const std::string& id, const DownloadOptions& options,
-      FunctionRef<Result<Index>(const backup::Catalog&)> take);
+      FunctionRef<bool(const backup::Point&)> is_before, const backup::Wanted& end,
+      const DownloadOptions& options, FunctionRef<Result<Index>(const backup::Catalog&)> take);
 
  private:
   struct History {

@@ -9,8 +9,6 @@
 namespace quorate::ctl::offline {
 
 // Subcommands of `snapshot`. `output` must outlive the commands.
-[[nodiscard]] std::unique_ptr<Command> make_snapshot_get(const v3::OutputFlags& output);
-[[nodiscard]] std::unique_ptr<Command> make_snapshot_ls(const v3::OutputFlags& output);
 [[nodiscard]] std::unique_ptr<Command> make_snapshot_status(const v3::OutputFlags& output);
 [[nodiscard]] std::unique_ptr<Command> make_snapshot_restore(const v3::OutputFlags& output);
 

@@ -358,6 +358,13 @@ Status SnapshotSource::check_hash() const {
   return corrupt("its content does not match its sha256 hash");
 }
 
+// With both policies, the caller's thread does the work if no other thread can be started.
+std::future<Status> SnapshotSource::check_hash_meanwhile(const SourceOptions& options) const {
+  return std::async(
+      std::launch::async | std::launch::deferred,
+      [this, skips = options.skips_hash_check] { return skips ? Status{} : check_hash(); });
+}
+
 Result<boltfile::File> open_checked(const std::string& argument, const SourceOptions& options) {
   const auto source = SnapshotSource::open(argument, options);
   if (!source) return source.error();

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <future>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -68,6 +69,8 @@ class SnapshotSource {
   // Fails if the hash at the end of the file is wrong or was cut off. The database of an etcd
   // member has no hash, and passes.
   Status check_hash() const;
+  // The same on another thread, unless the options skip it. This object must outlive the result.
+  [[nodiscard]] std::future<Status> check_hash_meanwhile(const SourceOptions& options) const;
 
  private:
   explicit SnapshotSource(const std::string& argument) : name_{argument}, path_{argument} {}

@@ -1,15 +1,17 @@
 #include "ctl/offline/snapshot_status.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <string_view>
 #include <sys/stat.h>
-#include <unordered_set>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "common/boltfile/file.h"
+#include "common/crc32c.h"
 #include "common/text/go_text.h"
-#include "ctl/offline/snapshot_keys.h"
+#include "ctl/offline/read/snapshot_rows.h"
 
 namespace quorate::ctl::offline {
 namespace {
@@ -19,25 +21,36 @@ Error corrupt(const Error& found) {
           "snapshot file integrity check failed. 1 errors found.\n" + found.message};
 }
 
-// The revision of the last change, and how many keys there are after it.
-Status add_keys(const boltfile::File& file, SnapshotStatus& status) {
-  auto changes = KeyChanges::open(file);
-  if (!changes) return changes.error();
-  std::unordered_set<std::string> keys;  // views would keep the whole file in memory
-  for (;;) {
-    const auto change = changes->next();
-    if (!change) return change.error();
-    if (!*change) break;
-    status.revision = (*change)->revision;
-    if ((*change)->is_deletion) {
-      keys.erase(std::string{(*change)->key});
-    } else {
-      keys.emplace((*change)->key);
-    }
+// Counts the keys whose last change is a put. Two independent hashes with 96 bits in all stand for
+// a key, because copies are slow, and views would keep the whole file in memory.
+class KeyCount {
+ public:
+  void add(const KeyChange& change) {
+    marks_.push_back(
+        {std::hash<std::string_view>{}(change.key), crc32c(0, change.key), change.is_deletion});
   }
-  status.keys = keys.size();
-  return {};
-}
+
+  [[nodiscard]] std::uint64_t finish() {
+    const auto is_less = [](const Mark& a, const Mark& b) {
+      return a.hash != b.hash ? a.hash < b.hash : a.crc < b.crc;
+    };
+    std::stable_sort(marks_.begin(), marks_.end(), is_less);
+    std::uint64_t keys = 0;
+    for (std::size_t i = 0; i < marks_.size(); ++i) {
+      const bool is_last = i + 1 == marks_.size() || is_less(marks_[i], marks_[i + 1]);
+      if (is_last && !marks_[i].is_deletion) ++keys;
+    }
+    return keys;
+  }
+
+ private:
+  struct Mark {
+    std::uint64_t hash;
+    std::uint32_t crc;
+    bool is_deletion;
+  };
+  std::vector<Mark> marks_;
+};
 
 // Clusters before 3.6 do not write the storage version. etcd has it in `meta`, Quorate in
 // `cluster`.
@@ -62,13 +75,21 @@ Result<SnapshotStatus> snapshot_status(const std::string& path) {
   }
   const auto file = boltfile::File::open(path);
   if (!file) return file.error();
-  if (const Status intact = file->check(); !intact) return corrupt(intact.error());
-  const auto digest = file->digest();
-  if (!digest) return corrupt(digest.error());
   SnapshotStatus status;
+  KeyCount keys;
+  const auto digest =
+      file->digest([&](std::string_view bucket, const boltfile::Pair& pair) -> Status {
+        if (bucket != "key") return {};
+        const auto change = parse_change(pair);
+        if (!change) return change.error();
+        status.revision = change->revision;
+        keys.add(*change);
+        return {};
+      });
+  if (!digest) return corrupt(digest.error());
   status.hash = digest->crc;
   status.bytes = file->database_bytes();
-  if (const Status done = add_keys(*file, status); !done) return corrupt(done.error());
+  status.keys = keys.finish();
   auto version = storage_version(*file);
   if (!version) return corrupt(version.error());
   status.version = std::move(*version);

@@ -10,7 +10,7 @@ namespace quorate::ctl::offline {
 
 using v3::SnapshotStatus;
 
-// Reads and checks the whole database; SnapshotSource::check_hash() checks the SHA-256 after it.
+// Reads and checks the whole database; SnapshotSource::check_hash() checks the SHA-256.
 // Errors: "stat F: no such file or directory", "invalid database" for another kind of file,
 // "snapshot file integrity check failed. ..." for a corrupt one.
 Result<SnapshotStatus> snapshot_status(const std::string& path);

@@ -35,9 +35,10 @@ class SnapshotStatusCommand final : public Command {
     }
     const auto source = SnapshotSource::open(args[0], source_);
     if (!source) return Failure{kExitError, source.error().message};
+    auto hash = source->check_hash_meanwhile(source_);
     auto status = snapshot_status(source->path());
     if (!status) return Failure{kExitError, source->named(status.error()).message};
-    const Status intact = source_.skips_hash_check ? Status{} : source->check_hash();
+    const Status intact = hash.get();
     if (!intact) return Failure{kExitError, intact.error().message};
     status->last_entry = source->last_entry();
     // Scripts read the columns of the standard output.

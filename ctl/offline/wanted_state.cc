@@ -50,11 +50,15 @@ Status plan_from_bucket(const std::string& url, const backup::Wanted& wanted,
 
 }  // namespace
 
+void want_time(Clock::Wall time, backup::Wanted& wanted) {
+  wanted.is_whole_second = time == std::chrono::floor<std::chrono::seconds>(time);
+  wanted.time =
+      wanted.is_whole_second ? time + std::chrono::seconds{1} - Clock::Wall::duration{1} : time;
+}
+
 Outcome<backup::Wanted> StateFlags::wanted(const FlagSet& flags,
                                            const SourceOptions& source) const {
-  if (source.skips_hash_check) {
-    return bad_args("--skip-hash-check is for one snapshot file, not for a directory of backups");
-  }
+  if (const auto checked = check_for_folder(source); !checked) return checked.error();
   if (was_given(flags, "point")) {
     for (const char* flag : {"revision", "time", "history", "ignore-gap"}) {
       if (!was_given(flags, flag)) continue;
@@ -73,21 +77,28 @@ Outcome<backup::Wanted> StateFlags::wanted(const FlagSet& flags,
   if (state.revision) return bad_args("give --revision or --time, not both");
   const auto at = parse_typed_time(time, std::chrono::system_clock::now());
   if (!at) return bad_args("--time: " + at.error().message);
-  // A time includes the changes of its own second, as it does for `get` and `undo`.
-  state.is_whole_second = *at == std::chrono::floor<std::chrono::seconds>(*at);
-  state.time =
-      state.is_whole_second ? *at + std::chrono::seconds{1} - Clock::Wall::duration{1} : *at;
+  want_time(*at, state);
   return state;
 }
 
 Outcome<> StateFlags::check_for_file(const FlagSet& flags, const std::string& argument) {
   for (const char* flag : {"time", "point", "history", "ignore-gap"}) {
-    if (!was_given(flags, flag)) continue;
-    return bad_args(std::string{"--"} + flag +
-                    " needs a server's --backup-dir or --backup-url as the source, and " +
-                    argument + " is neither");
+    if (was_given(flags, flag)) return needs_folder(flag, argument);
   }
   return {};
+}
+
+Outcome<> check_for_folder(const SourceOptions& source) {
+  if (source.skips_hash_check) {
+    return bad_args("--skip-hash-check is for one snapshot file, not for a directory of backups");
+  }
+  return {};
+}
+
+Failure needs_folder(const std::string& flag, const std::string& argument) {
+  return bad_args("--" + flag +
+                  " needs a server's --backup-dir or --backup-url as the source, and " + argument +
+                  " is neither");
 }
 
 bool is_bucket(const std::string& folder, const std::string& history) {

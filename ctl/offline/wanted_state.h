@@ -1,5 +1,5 @@
-// The flags that name a past state, and the way from them to a plan. A restore and `snapshot get`
-// share them.
+// The flags that name a past state, and the way from them to a plan. A restore and the readers of
+// backups share them.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +15,9 @@
 
 namespace quorate::ctl::offline {
 
+// A time includes the changes of its own second, as it does on a server.
+void want_time(Clock::Wall time, backup::Wanted& wanted);
+
 // The command declares those that it has.
 struct StateFlags {
   std::int64_t revision = 0;
@@ -29,6 +32,10 @@ struct StateFlags {
   // For any other source.
   [[nodiscard]] static Outcome<> check_for_file(const FlagSet& flags, const std::string& argument);
 };
+
+[[nodiscard]] Outcome<> check_for_folder(const SourceOptions& source);
+// The refusal of a flag that does not apply to a single snapshot.
+[[nodiscard]] Failure needs_folder(const std::string& flag, const std::string& argument);
 
 struct PlannedState {
   std::optional<ScratchDirectory> scratch;  // has the snapshot that came from a bucket

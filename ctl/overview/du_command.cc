@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "common/function_ref.h"
+#include "ctl/browse/source_flags.h"
 #include "ctl/overview/commands.h"
 #include "ctl/overview/json.h"
 #include "ctl/overview/output.h"
@@ -66,13 +67,15 @@ class DuCommand final : public v3::ClientCommand {
                 "levels of folders below the prefix; without this flag, a lone folder is opened");
     flags().add("limit", limit_, "show this many entries, and sum up the rest");
     flags().add("separator", separator_, "the separator between folder names");
+    source_.add_to(flags());
   }
 
   Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override;
 
  private:
-  // Both return the usage at `depth_`, which they raise unless the user has chosen it.
+  // These return the usage at `depth_`, which they raise unless the user has chosen it.
   Outcome<Usage> measure(v3::Context& context, const std::string& prefix);
+  Outcome<Usage> count_backup(browse::BackupSource& backup, const std::string& prefix);
   Outcome<Usage> scan(v3::Context& context, v3::Client& client, const std::string& prefix,
                       ProgressLine& progress);
   Outcome<Usage> choose_depth(Usage usage, FunctionRef<Outcome<Usage>(std::int64_t)> usage_at);
@@ -82,6 +85,7 @@ class DuCommand final : public v3::ClientCommand {
   // The choice of the depth looks at some entries, however few are shown.
   [[nodiscard]] std::int64_t entries_max() const { return std::max(limit_, kEntriesDefault); }
 
+  browse::SourceFlags source_;
   std::int64_t depth_ = 1;
   std::int64_t limit_ = kEntriesDefault;
   std::string separator_ = "/";
@@ -92,6 +96,7 @@ Outcome<> DuCommand::run(v3::Context& context, const std::vector<std::string>& a
   if (depth_ < 1) return bad_args("--depth must be 1 or more");
   if (limit_ < 1 || limit_ > kEntriesMax) return bad_args("--limit must be between 1 and 10000");
   if (separator_.empty()) return bad_args("--separator must not be empty");
+  if (auto prepared = source_.prepare(context); !prepared) return prepared;
   const auto output = output_of(context);
   if (!output) return output.error();
   auto usage = measure(context, args.empty() ? "" : args[0]);
@@ -122,18 +127,21 @@ Outcome<Usage> DuCommand::choose_depth(Usage usage,
 Outcome<Usage> DuCommand::measure(v3::Context& context, const std::string& prefix) {
   auto config = *context.client_config();
   if (config.receive_bytes_max == 0) config.receive_bytes_max = v3::kPageBytesMax;
-  const auto client = v3::Client::make(context.loop(), config, context.err());
-  if (!client) return client.error();
+  const auto sources = source_.open(
+      context, {}, [&] { return v3::Client::make(context.loop(), config, context.err()); });
+  if (!sources) return sources.error();
+  if (sources->backup) return count_backup(*sources->backup, prefix);
+  v3::Client& client = *sources->client;
   // The count may take long. A short read shows first whether the cluster responds at all.
   etcdserverpb::RangeRequest probe;
   probe.set_key(prefix + '\0');
   probe.set_count_only(true);
-  const auto read = (*client)->call(rpc::kRange, probe, context.deadline());
+  const auto read = client.call(rpc::kRange, probe, context.deadline());
   if (!read && read.error().code != Code::permission_denied) {
     return Failure{kExitError, v3::error_text(read.error())};
   }
   ProgressLine progress{context.err()};
-  v3::warn_of_hidden_keys(**client, prefix, context.deadline(), context.err());
+  v3::warn_of_hidden_keys(client, prefix, context.deadline(), context.err());
   progress.show("counting");
   quoratepb::UsageRequest request;
   request.set_prefix(prefix);
@@ -141,14 +149,14 @@ Outcome<Usage> DuCommand::measure(v3::Context& context, const std::string& prefi
   request.set_limit(entries_max());
   const auto ask = [&](std::int64_t depth) {
     request.set_depth(depth);
-    return (*client)->call(rpc::kUsage, request,
-                           context.has_deadline_flag()
-                               ? context.deadline()
-                               : std::chrono::steady_clock::now() + kUsageTimeout);
+    return client.call(rpc::kUsage, request,
+                       context.has_deadline_flag()
+                           ? context.deadline()
+                           : std::chrono::steady_clock::now() + kUsageTimeout);
   };
   const auto first = ask(depth_);
   if (!first && first.error().code == Code::unimplemented) {
-    return scan(context, **client, prefix, progress);
+    return scan(context, client, prefix, progress);
   }
   if (!first) return Failure{kExitError, v3::error_text(first.error())};
   return choose_depth(usage_of(*first), [&](std::int64_t depth) -> Outcome<Usage> {
@@ -156,6 +164,24 @@ Outcome<Usage> DuCommand::measure(v3::Context& context, const std::string& prefi
     if (response) return usage_of(*response);
     return Failure{kExitError, v3::error_text(response.error())};
   });
+}
+
+Outcome<Usage> DuCommand::count_backup(browse::BackupSource& backup, const std::string& prefix) {
+  const auto revision = backup.load({prefix}, {});
+  if (!revision) return Failure{kExitError, revision.error().message};
+  const auto usage_at = [&](std::int64_t depth) -> Outcome<Usage> {
+    SpaceTally tally{prefix, separator_, depth, static_cast<std::size_t>(entries_max())};
+    for (const auto& [key, each] : backup.state().keys_with_deleted()) {
+      if (each.version != 0) tally.add(key, each.size);
+      tally.add(key,
+                {.history_revisions = each.history_revisions, .history_bytes = each.history_bytes});
+    }
+    Usage usage = std::move(tally).finish();
+    usage.revision = *revision;
+    usage.has_history = true;
+    return usage;
+  };
+  return choose_depth(*usage_at(depth_), usage_at);
 }
 
 Outcome<Usage> DuCommand::scan(v3::Context& context, v3::Client& client, const std::string& prefix,

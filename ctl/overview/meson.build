@@ -22,6 +22,6 @@ ctl_overview_lib = static_library(
   'visit.cc',
   include_directories : root_inc,
   cpp_args : cold_args,
-  dependencies : [ctl_v3_dep, fmt_dep, membership_dep, openssl_dep],
+  dependencies : [ctl_browse_dep, fmt_dep, membership_dep, openssl_dep],
 )
-ctl_overview_dep = declare_dependency(link_with : ctl_overview_lib, dependencies : ctl_v3_dep)
+ctl_overview_dep = declare_dependency(link_with : ctl_overview_lib, dependencies : ctl_browse_dep)

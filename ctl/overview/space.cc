@@ -33,6 +33,10 @@ SpaceTally::SpaceTally(std::string prefix, std::string separator, std::int64_t d
 }
 
 void SpaceTally::add(std::string_view key, std::size_t value_bytes) {
+  add(key, {.keys = 1, .bytes = static_cast<std::int64_t>(key.size() + value_bytes)});
+}
+
+void SpaceTally::add(std::string_view key, const Space& sizes) {
   std::size_t end = usage_.total.key.size();
   bool is_folder = true;
   for (std::int64_t level = 0; level < depth_ && is_folder; ++level) {
@@ -47,13 +51,15 @@ void SpaceTally::add(std::string_view key, std::size_t value_bytes) {
     entries.push_back({.key = std::string{key.substr(0, end)}, .is_folder = is_folder});
   }
   for (Space* space : {&entries.back(), &usage_.total}) {
-    ++space->keys;
-    space->bytes += static_cast<std::int64_t>(key.size() + value_bytes);
+    space->keys += sizes.keys;
+    space->bytes += sizes.bytes;
+    space->history_revisions += sizes.history_revisions;
+    space->history_bytes += sizes.history_bytes;
   }
 }
 
 void SpaceTally::keep_largest() {
-  std::ranges::stable_sort(usage_.entries, std::greater{}, &Space::bytes);
+  std::ranges::stable_sort(usage_.entries, std::greater{}, whole_of);
   usage_.entries.resize(std::min(usage_.entries.size(), limit_));
 }
 

@@ -34,6 +34,8 @@ class SpaceTally {
 
   // Requires: the keys begin with the prefix, and ascend.
   void add(std::string_view key, std::size_t value_bytes);
+  // Likewise for a key with a history. `sizes.key` is not used.
+  void add(std::string_view key, const Space& sizes);
   [[nodiscard]] std::int64_t keys() const { return usage_.total.keys; }
   [[nodiscard]] Usage finish() &&;
 

@@ -2,12 +2,12 @@
 #include <filesystem>
 #include <ostream>
 #include <unistd.h>
-#include <unordered_map>
 
 #include <fmt/format.h>
 
 #include "common/json/writer.h"
 #include "common/text/go_text.h"
+#include "ctl/browse/source_flags.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/interruption.h"
 #include "ctl/shell/io/part_file.h"
@@ -31,7 +31,6 @@ namespace {
 namespace pb = etcdserverpb;
 
 constexpr const char* kUnfitKeyAdvice = "JSON and YAML can hold every key: see --format.\n";
-constexpr std::size_t kKnownLeasesMax = 100'000;
 
 struct ExportPlan {
   std::string prefix;
@@ -54,16 +53,17 @@ struct ExportCounts {
 class Exporter {
  public:
   // The arguments must outlive the exporter. `file` is null for standard output.
-  Exporter(v3::Context& context, v3::Client& client, const ExportPlan& plan, ExportFile* file)
+  Exporter(v3::Context& context, browse::Source& source, const ExportPlan& plan, ExportFile* file)
       : context_{context},
-        client_{client},
+        source_{source},
         plan_{plan},
         file_{file},
         shows_progress_{file != nullptr || !is_terminal(STDOUT_FILENO)},
         writer_{plan.format, plan.prefix.size()},
         progress_{"exporting", Unit::keys, context.err()} {}
 
-  Outcome<ExportCounts> run();
+  // Asks `is_stopped`, if it is given, before each page.
+  Outcome<ExportCounts> run(const std::function<bool()>& is_stopped = {});
 
  private:
   Outcome<> take(const pb::RangeResponse& page);
@@ -71,26 +71,28 @@ class Exporter {
   Outcome<> write(std::string_view text);
 
   v3::Context& context_;
-  v3::Client& client_;
+  browse::Source& source_;
   const ExportPlan& plan_;
   ExportFile* const file_;
   const bool shows_progress_;
   EntryWriter writer_;
   TransferProgress progress_;
-  std::unordered_map<std::int64_t, std::int64_t> seconds_by_lease_;
   std::uint64_t keys_in_range_ = 0;
   std::uint64_t keys_read_ = 0;
   std::uint64_t leased_ = 0;
   std::set<std::string> dropped_names_ = plan_.old_settings.names;
 };
 
-Outcome<ExportCounts> Exporter::run() {
+Outcome<ExportCounts> Exporter::run(const std::function<bool()>& is_stopped) {
   pb::RangeRequest request;
   request.set_key(plan_.prefix.empty() ? std::string(1, '\0') : plan_.prefix);
   request.set_range_end(v3::prefix_end(plan_.prefix));
   request.set_revision(plan_.revision);
-  const auto revision = v3::read_range(client_, request, context_.flags().command_timeout,
-                                       [this](const auto& page) { return take(page); });
+  const auto revision =
+      source_.read_range(request, [&](const pb::RangeResponse& page) -> Outcome<> {
+        if (is_stopped && is_stopped()) return Failure{kExitError, "stopped"};
+        return take(page);
+      });
   if (!revision) return revision.error();
   if (const auto written = write(writer_.ending()); !written) return written.error();
   return ExportCounts{*revision, writer_.count(), leased_, writer_.unportable_key(),
@@ -107,7 +109,7 @@ Outcome<> Exporter::take(const pb::RangeResponse& page) {
     if (is_leased) ++leased_;
     if (is_leased && plan_.skips_leased) continue;
     const auto ttl = is_leased ? seconds_left(kv.lease()) : Result<std::int64_t>{0};
-    if (!ttl) return Failure{kExitError, v3::error_text(ttl.error())};
+    if (!ttl) return Failure{kExitError, ttl.error().message};
     if (!dropped_names_.empty()) dropped_names_.erase(kv.key().substr(plan_.prefix.size()));
     if (plan_.format == Format::env && plan_.old.has_export_words) text += "export ";
     if (const Status held = writer_.append(kv.key(), kv.value(), *ttl, text); !held) {
@@ -124,17 +126,8 @@ Outcome<> Exporter::take(const pb::RangeResponse& page) {
 // A lease that has ended since the revision has a TTL of -1. Its keys belong to the revision, but
 // must not become permanent.
 Result<std::int64_t> Exporter::seconds_left(std::int64_t lease) {
-  if (const auto known = seconds_by_lease_.find(lease); known != seconds_by_lease_.end()) {
-    return known->second;
-  }
-  pb::LeaseTimeToLiveRequest request;
-  request.set_id(lease);
-  const auto response = client_.call(rpc::kLeaseTimeToLive, request, context_.deadline());
-  if (!response) return response.error();
-  if (seconds_by_lease_.size() == kKnownLeasesMax) seconds_by_lease_.clear();
-  // While a leader changes, etcd reports more time than it has granted.
-  const std::int64_t seconds = std::min(response->ttl(), response->grantedttl());
-  return seconds_by_lease_[lease] = std::max<std::int64_t>(seconds, 1);
+  const auto seconds = source_.seconds_left(lease);
+  return seconds ? std::max<std::int64_t>(*seconds, 1) : seconds;
 }
 
 Outcome<> Exporter::write(std::string_view text) {
@@ -148,7 +141,7 @@ Outcome<> Exporter::write(std::string_view text) {
   return {};
 }
 
-Outcome<ExportCounts> export_to_file(v3::Context& context, v3::Client& client,
+Outcome<ExportCounts> export_to_file(v3::Context& context, const browse::Sources& sources,
                                      const ExportPlan& plan, const std::string& path) {
   // Signals are caught before the unfinished file exists. A pipe needs no cleanup, and it may
   // block, so there they keep their default action.
@@ -160,9 +153,14 @@ Outcome<ExportCounts> export_to_file(v3::Context& context, v3::Client& client,
   if (!created) return Failure{kExitError, created.error().message};
   std::optional<ExportFile> file{std::in_place, std::move(*created), compression_from_name(path)};
   const auto is_stopped = [&] { return signals && signals->has_come(); };
-  client.interrupt_when(is_stopped);
-  auto counts = Exporter{context, client, plan, &*file}.run();
-  client.interrupt_when(nullptr);
+  // Signals arrive through the event loop, which reading a backup does not run.
+  const auto poll = [&] {
+    const auto soon = std::chrono::steady_clock::now() + std::chrono::microseconds{100};
+    return context.loop().run_until(is_stopped, soon);
+  };
+  if (sources.client) sources.client->interrupt_when(is_stopped);
+  auto counts = Exporter{context, sources.named(), plan, &*file}.run(poll);
+  if (sources.client) sources.client->interrupt_when(nullptr);
   if (is_stopped()) {
     file.reset();  // deletes the unfinished file
     end_by(signals->number());
@@ -178,21 +176,22 @@ Outcome<ExportCounts> export_to_file(v3::Context& context, v3::Client& client,
 }
 
 // Sets the plan's format to the one that is written.
-Outcome<ExportCounts> export_in_format(v3::Context& context, v3::Client& client, ExportPlan& plan,
-                                       const std::string& path, FileFormat chosen) {
+Outcome<ExportCounts> export_in_format(v3::Context& context, const browse::Sources& sources,
+                                       ExportPlan& plan, const std::string& path,
+                                       FileFormat chosen) {
   plan.format = chosen.format;
   const bool has_other_data =
       plan.old.content != OldFile::Content::none && plan.old.content != OldFile::Content::records;
   if (is_settings(plan.format) && has_other_data && chosen.warning.empty()) {
     plan.old_settings = read_old_settings(path, plan.format);
   }
-  auto counts = export_to_file(context, client, plan, path);
+  auto counts = export_to_file(context, sources, plan, path);
   std::error_code ignored;
   if (!counts && counts.error().after == kUnfitKeyAdvice && chosen.may_fall_back &&
       !std::filesystem::is_other(path, ignored)) {
     chosen.warning = path + " holds JSON lines, because " + counts.error().text;
     plan.format = Format::ndjson;
-    counts = export_to_file(context, client, plan, path);
+    counts = export_to_file(context, sources, plan, path);
   }
   if (counts && !chosen.warning.empty()) context.err() << "Warning: " << chosen.warning << ".\n";
   if (counts && plan.old.has_byte_order_mark) {
@@ -277,20 +276,23 @@ class Export final : public v3::ClientCommand {
                 "ndjson, json, yaml, properties or env (default: by the file's name, or ndjson)");
     flags().add("rev", plan_.revision, "export the keys as of this revision (0: the newest)");
     flags().add("skip-leased", plan_.skips_leased, "skip the keys that have a lease");
+    source_.add_to(flags());
   }
 
   Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override;
 
  private:
-  static Outcome<std::unique_ptr<v3::Client>> connect(v3::Context& context);
+  Outcome<browse::Sources> open(v3::Context& context);
 
+  browse::SourceFlags source_;
   std::string format_;
   ExportPlan plan_;
   v3::TimeFlag time_{flags(), "time", "rev",
                      "export the keys as of this time, such as 1h or '2026-12-24 14:05'"};
 };
 
-Outcome<std::unique_ptr<v3::Client>> Export::connect(v3::Context& context) {
+Outcome<browse::Sources> Export::open(v3::Context& context) {
+  if (const auto prepared = source_.prepare(context); !prepared) return prepared.error();
   context.prompt_on_standard_error();
   auto config = context.client_config();
   if (!config) {
@@ -305,7 +307,8 @@ Outcome<std::unique_ptr<v3::Client>> Export::connect(v3::Context& context) {
   if (config->receive_bytes_max == 0) {
     config->receive_bytes_max = std::max(v3::kPageBytesMax, config->send_bytes_max);
   }
-  return v3::Client::make(context.loop(), *config, context.err());
+  return source_.open(context, {&time_},
+                      [&] { return v3::Client::make(context.loop(), *config, context.err()); });
 }
 
 Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args) {
@@ -326,17 +329,16 @@ Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args
   if (!is_piped) plan_.old = inspect_old_file(path);
   const auto chosen = choose_file_format(path, *by_flag, plan_.old.content);
   if (!chosen) return chosen.error();
-  const auto client = connect(context);
-  if (!client) return client.error();
-  if (const auto read = time_.read_clock(**client, context.deadline()); !read) return read.error();
-  const auto revision = time_.revision(**client, context.deadline(), plan_.revision);
+  const auto sources = open(context);
+  if (!sources) return sources.error();
+  const auto revision = sources->named().select({plan_.prefix}, time_, plan_.revision);
   if (!revision) return Failure{kExitError, revision.error().message};
   plan_.revision = *revision;
   const bool is_json = context.printer().format() == v3::OutputFormat::json;
   const Format usual = is_json ? Format::json : Format::ndjson;
   if (is_piped) plan_.format = by_flag->value_or(format_from_name(path).value_or(usual));
-  const auto counts = is_piped ? Exporter{context, **client, plan_, nullptr}.run()
-                               : export_in_format(context, **client, plan_, path, *chosen);
+  const auto counts = is_piped ? Exporter{context, sources->named(), plan_, nullptr}.run()
+                               : export_in_format(context, *sources, plan_, path, *chosen);
   if (!counts) return counts.error();
   if (args.size() == 1 && counts->keys == 0 && format_from_name(args[0])) {
     return bad_args(fmt::format(

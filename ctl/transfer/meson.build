@@ -25,9 +25,9 @@ ctl_transfer_lib = static_library(
   'yaml_scalar.cc',
   include_directories : root_inc,
   cpp_args : warm_args,
-  dependencies : [ctl_v3_dep, fmt_dep, json_dep, libyaml_dep, pack_dep],
+  dependencies : [ctl_browse_dep, fmt_dep, json_dep, libyaml_dep, pack_dep],
 )
 ctl_transfer_dep = declare_dependency(
   link_with : ctl_transfer_lib,
-  dependencies : [ctl_v3_dep, libyaml_dep, pack_dep],
+  dependencies : [ctl_browse_dep, libyaml_dep, pack_dep],
 )

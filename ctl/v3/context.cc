@@ -111,8 +111,7 @@ Outcome<> Context::complete_flags() {
   return {};
 }
 
-Outcome<> Context::settle() {
-  if (auto completed = complete_flags(); !completed) return completed;
+Outcome<ClientConfig> Context::connection_settings() {
   ClientConfig config;
   auto found = endpoints();
   if (!found) return found.error();
@@ -141,6 +140,13 @@ Outcome<> Context::settle() {
       static_cast<std::size_t>(std::max<std::int64_t>(flags_.max_request_bytes, 0));
   config.receive_bytes_max =
       static_cast<std::size_t>(std::max<std::int64_t>(flags_.max_recv_bytes, 0));
+  return config;
+}
+
+Outcome<> Context::settle() {
+  if (auto completed = complete_flags(); !completed) return completed;
+  auto config = is_offline_ ? Outcome<ClientConfig>{} : connection_settings();
+  if (!config) return config.error();
   if (flags_.output.write_out == kNdjsonFormat && command_.name() == "watch") {
     printer_ = make_ndjson_printer(out());
   } else {
@@ -148,7 +154,7 @@ Outcome<> Context::settle() {
     if (!printer) return printer.error();
     printer_ = std::move(*printer);
   }
-  config_ = std::move(config);
+  config_ = std::move(*config);
   return {};
 }
 

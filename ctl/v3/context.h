@@ -36,6 +36,8 @@ class Context {
 
   // For a command whose output is binary data. Call before client_config().
   void prompt_on_standard_error() { prompts_ = &invocation_.err; }
+  // For a run that reads only a backup: client_config() then has no endpoint and no credentials.
+  void stay_offline() { is_offline_ = true; }
   // Decides how to reach the cluster and how to print: applies the saved context and the
   // environment, looks up members in DNS, and prompts for a missing password. Later calls return
   // the same result.
@@ -67,6 +69,7 @@ class Context {
 
  private:
   Outcome<> settle();
+  Outcome<ClientConfig> connection_settings();
   Outcome<> complete_flags();
   Outcome<std::vector<std::string>> endpoints();
   Outcome<dial::TlsSettings> tls_settings() const;
@@ -77,6 +80,7 @@ class Context {
   Command& command_;
   std::ostream* prompts_ = nullptr;       // null: standard output, as in etcdctl
   std::vector<std::string> saved_flags_;  // those that a saved context has set
+  bool is_offline_ = false;
   EventLoop loop_;
   std::optional<ClientConfig> config_;
   std::unique_ptr<Printer> printer_;

@@ -8,8 +8,8 @@
 namespace quorate::ctl::browse {
 namespace {
 
-bool had_keys(Store& store, const std::string& prefix, std::int64_t revision) {
-  View view{store, revision};
+bool had_keys(Source& source, const std::string& prefix, std::int64_t revision) {
+  View view{source, revision};
   const auto found = has_keys(view, prefix);
   return found && *found;
 }
@@ -45,7 +45,7 @@ Result<std::int64_t> compare(Entries& before, Entries& after, ProgressLine& prog
   }
 }
 
-std::string no_match_text(Store& store, const Scope& scope, std::int64_t from, std::int64_t to) {
+std::string no_match_text(Source& source, const Scope& scope, std::int64_t from, std::int64_t to) {
   const std::string& prefix = scope.prefix;
   const std::string when =
       fmt::format("at revision {}{}", from, from == to ? "" : fmt::format(" or {}", to));
@@ -54,7 +54,7 @@ std::string no_match_text(Store& store, const Scope& scope, std::int64_t from, s
       fmt::format("{} {}, {}", scope.is_exact ? "no key is named" : "no key begins with",
                   go_quoted(prefix), when);
   const auto is_used = [&](const std::string& other) {
-    return !other.empty() && (had_keys(store, other, from) || had_keys(store, other, to));
+    return !other.empty() && (had_keys(source, other, from) || had_keys(source, other, to));
   };
   if (scope.is_exact && is_used(prefix)) return text + ". For a prefix, omit --exact";
   if (prefix.find_first_of("*?") != std::string::npos) {

@@ -26,7 +26,7 @@ Result<std::int64_t> compare(Entries& before, Entries& after, ProgressLine& prog
                              FunctionRef<Status(const Difference&)> visit);
 
 // Says that the scope has no key at either revision, and names a likely mistake.
-[[nodiscard]] std::string no_match_text(Store& store, const Scope& scope, std::int64_t from,
+[[nodiscard]] std::string no_match_text(Source& source, const Scope& scope, std::int64_t from,
                                         std::int64_t to);
 
 }  // namespace quorate::ctl::browse

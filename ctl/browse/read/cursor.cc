@@ -116,7 +116,7 @@ Result<bool> Cursor::fetch_by_list() {
     request.set_separator("/");
     if (limit_ >= kFirstLimit) request.set_limit(std::max(limit_, kFoldedLimit));
   }
-  const auto response = view_.store.inspect(rpc::kList, request);
+  const auto response = view_.source.list(request);
   if (!response) return response.error();
   if (!*response) return false;
   const quoratepb::ListResponse& list = **response;
@@ -141,7 +141,7 @@ Status Cursor::fetch_by_range() {
   request.set_limit(limit_);
   request.set_revision(view_.revision);
   request.set_keys_only(content_ == Content::names);
-  auto response = view_.store.range(request);
+  auto response = view_.source.range(request);
   if (!response) return response.error();
   if (view_.revision == 0) view_.revision = response->header().revision();
   fetched_ = response->kvs_size();
@@ -186,7 +186,7 @@ Result<std::int64_t> count_keys(View& view, const std::string& folder) {
   list.set_start(folder);
   list.set_limit(1);
   list.set_revision(view.revision);
-  const auto listed = view.store.inspect(rpc::kList, list);
+  const auto listed = view.source.list(list);
   if (!listed) return explained(listed.error(), view);
   if (*listed) {
     const auto& entries = (*listed)->entries();
@@ -197,7 +197,7 @@ Result<std::int64_t> count_keys(View& view, const std::string& folder) {
   request.set_range_end(v3::prefix_end(folder));
   request.set_revision(view.revision);
   request.set_count_only(true);
-  const auto response = view.store.range(request);
+  const auto response = view.source.range(request);
   if (!response) return explained(response.error(), view);
   return response->count();
 }

@@ -7,13 +7,13 @@
 #include <string>
 
 #include "ctl/browse/read/entry.h"
-#include "ctl/browse/read/store.h"
+#include "ctl/browse/read/source.h"
 
 namespace quorate::ctl::browse {
 
-// The store at one revision. If `revision` is 0, the first read sets it to the newest.
+// A source at one revision. If `revision` is 0, the first read sets it to the newest.
 struct View {
-  Store& store;
+  Source& source;
   std::int64_t revision = 0;
 };
 
@@ -23,14 +23,6 @@ enum class Content : std::uint8_t { names, details, values };
 
 // Whether the server may return a folder below the prefix in place of its keys. etcd never does.
 enum class Folding : bool { no, allowed };
-
-// The keys that begin with `prefix`, or only the key that equals it. With a `range_end`, as in a
-// request, they are the keys from `prefix` up to there.
-struct Scope {
-  std::string prefix;
-  bool is_exact = false;
-  std::string range_end{};
-};
 
 class Cursor final : public Entries {
  public:

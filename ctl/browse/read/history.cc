@@ -1,5 +1,5 @@
-#include "ctl/browse/read/history.h"
-
+// The changes of one key come from History of proto/inspect.proto where the server has that call,
+// and from Range and Watch otherwise.
 #include <algorithm>
 
 #include "common/client/errors.h"
@@ -16,7 +16,7 @@ class HistoryReader {
   HistoryReader(Store& store, const std::string& key, std::int64_t limit)
       : store_{store}, key_{key}, left_{limit == 0 ? INT64_MAX : limit} {}
 
-  Result<HistoryEnd> read(VisitEvent visit) {
+  Result<Coverage> read(VisitEvent visit) {
     for (std::int64_t page = kEventsPerCall;;) {
       quoratepb::HistoryRequest request;
       request.set_key(key_);
@@ -33,9 +33,9 @@ class HistoryReader {
         take((*response)->events(i), origin_in(**response, i), visit);
       }
       if (!(*response)->more()) {
-        return (*response)->compact_revision() > 1 ? HistoryEnd::compacted : HistoryEnd::complete;
+        return Coverage{.is_compacted = (*response)->compact_revision() > 1};
       }
-      if (left_ <= 0) return HistoryEnd::more;
+      if (left_ <= 0) return Coverage{.has_more = true};
     }
   }
 
@@ -48,11 +48,11 @@ class HistoryReader {
 
   // The key at the revision before a change shows the put before that change. If the key is
   // missing there, only a watch can tell when it was deleted.
-  Result<HistoryEnd> read_by_range(VisitEvent visit) {
+  Result<Coverage> read_by_range(VisitEvent visit) {
     std::optional<Past> deletions;
     for (;;) {
       auto found = store_.get(key_, std::max<std::int64_t>(before_ - 1, 0));
-      if (!found && is(found.error(), client::kCompacted)) return HistoryEnd::compacted;
+      if (!found && is(found.error(), client::kCompacted)) return Coverage{.is_compacted = true};
       if (!found) return found.error();
       mvccpb::Event event;
       if (!found->kvs().empty()) {
@@ -71,13 +71,13 @@ class HistoryReader {
           changes.pop_back();
         }
         if (changes.empty()) {
-          return deletions->is_compacted ? HistoryEnd::compacted : HistoryEnd::complete;
+          return Coverage{.is_compacted = deletions->is_compacted};
         }
         event.set_type(mvccpb::Event::DELETE);
         event.mutable_kv()->set_key(key_);
         event.mutable_kv()->set_mod_revision(changes.back().revision);
       }
-      if (left_ <= 0) return HistoryEnd::more;
+      if (left_ <= 0) return Coverage{.has_more = true};
       take(event, {}, visit);
     }
   }
@@ -90,9 +90,9 @@ class HistoryReader {
 
 }  // namespace
 
-Result<HistoryEnd> visit_history(Store& store, const std::string& key, std::int64_t limit,
-                                 VisitEvent visit) {
-  return HistoryReader{store, key, limit}.read(visit);
+Result<Coverage> Store::visit_history(const std::string& key, std::int64_t limit,
+                                      VisitEvent visit) {
+  return HistoryReader{*this, key, limit}.read(visit);
 }
 
 }  // namespace quorate::ctl::browse

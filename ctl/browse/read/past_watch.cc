@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <optional>
+#include <span>
 
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client/lasting_stream.h"
@@ -12,6 +13,28 @@ namespace {
 
 // etcd sends a watch its past in passes, which begin every 100 ms.
 constexpr std::chrono::milliseconds kQuietTime{300};
+
+// A watch goes forward, and visit_changes() backward. So it watches one window of revisions after
+// the other, and holds the keys of one window in memory.
+constexpr std::int64_t kFirstWindow = 4096;
+constexpr std::int64_t kWindowMax = std::int64_t{1} << 20;
+constexpr std::size_t kOriginsMax = 10'000;  // the server's limit
+
+// False if `visit` has had enough.
+Result<bool> visit_with_origins(Store& store, std::span<const Change> changes, VisitChange visit) {
+  while (!changes.empty()) {
+    const auto part = changes.first(std::min(changes.size(), kOriginsMax));
+    std::vector<std::int64_t> revisions(part.size());
+    std::ranges::transform(part, revisions.begin(), &Change::revision);
+    const auto origins = store.origins(revisions);
+    if (!origins) return origins.error();
+    for (std::size_t i = 0; i < part.size(); ++i) {
+      if (!visit(part[i], (*origins)[i])) return false;
+    }
+    changes = changes.subspan(part.size());
+  }
+  return true;
+}
 
 // A watch does not say when it has caught up. An event at or after the last revision proves it.
 // Without such an event, a progress notification does, but etcd 3.4.23 and early releases of 3.5
@@ -172,18 +195,40 @@ class PastWatch {
 
 }  // namespace
 
-ChangeKind kind_of(const mvccpb::Event& event) {
-  if (event.type() == mvccpb::Event::DELETE) return ChangeKind::deleted;
-  return event.kv().version() == 1 ? ChangeKind::created : ChangeKind::changed;
-}
-
-const char* name_of(ChangeKind kind) {
-  if (kind == ChangeKind::deleted) return "deleted";
-  return kind == ChangeKind::created ? "created" : "changed";
-}
-
 Result<Past> watch_past(Store& store, const Scope& scope, std::int64_t first, std::int64_t last) {
   return PastWatch{store, scope, first, last}.run();
+}
+
+Result<Coverage> Store::visit_changes(const Span& span, VisitChange visit) {
+  const auto newest = readable_revision(0, span.scope.prefix);
+  if (!newest) return newest.error();
+  std::int64_t first = std::min(span.after, *newest) + 1;
+  std::int64_t last = span.last == 0 ? *newest : std::min(span.last, *newest);
+  Coverage coverage;
+  if (span.since) {
+    const auto bounds =
+        v3::revision_bounds(client_, *span.since - std::chrono::seconds{1}, deadline());
+    if (!bounds) return bounds.error();
+    if (*bounds) first = (*bounds)->earliest + 1;
+  }
+  if (span.until) {
+    const auto bounds = v3::revision_bounds(client_, *span.until, deadline());
+    if (!bounds) return bounds.error();
+    if (*bounds) last = std::min(last, (*bounds)->latest);
+    coverage.is_compacted = *bounds && (*bounds)->latest < (*bounds)->compacted;
+  }
+  for (auto window = kFirstWindow; last >= first && !coverage.is_compacted;) {
+    auto past = watch_past(*this, span.scope, std::max(first, last - window + 1), last);
+    if (!past) return past.error();
+    coverage.is_compacted = past->is_compacted;
+    std::ranges::stable_sort(past->changes, std::greater{}, &Change::revision);
+    const auto goes_on = visit_with_origins(*this, past->changes, visit);
+    if (!goes_on) return goes_on.error();
+    if (!*goes_on) break;
+    last -= window;
+    window = std::min(window * 4, kWindowMax);
+  }
+  return coverage;
 }
 
 }  // namespace quorate::ctl::browse

@@ -5,20 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "ctl/browse/read/cursor.h"
 #include "ctl/browse/read/store.h"
 
 namespace quorate::ctl::browse {
-
-enum class ChangeKind : std::uint8_t { created, changed, deleted };
-[[nodiscard]] ChangeKind kind_of(const mvccpb::Event& event);
-[[nodiscard]] const char* name_of(ChangeKind kind);
-
-struct Change {
-  std::int64_t revision = 0;
-  ChangeKind kind = ChangeKind::changed;
-  std::string key;
-};
 
 struct Past {
   std::vector<Change> changes;  // in the order in which they happened

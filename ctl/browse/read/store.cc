@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "ctl/v3/client/range_reader.h"
+#include "ctl/v3/client/readable_range.h"
 #include "proto/inspect.pb.h"
 
 namespace quorate::ctl::browse {
@@ -29,11 +31,26 @@ Result<pb::TxnResponse> Store::txn(const pb::TxnRequest& request) {
   return call(rpc::kTxn, request);
 }
 
-Result<pb::RangeResponse> Store::get(const std::string& key, std::int64_t revision) {
-  pb::RangeRequest request;
-  request.set_key(key);
-  request.set_revision(revision);
-  return range(request);
+Result<std::int64_t> Store::select(const Scope&, const v3::TimeFlag& time, std::int64_t revision) {
+  return time.revision(client_, deadline(), revision);
+}
+
+Outcome<std::int64_t> Store::read_range(const pb::RangeRequest& request, const TakePage& take) {
+  return v3::read_range(client_, request, timeout_, take);
+}
+
+Result<std::optional<quoratepb::ListResponse>> Store::list(const quoratepb::ListRequest& request) {
+  return inspect(rpc::kList, request);
+}
+
+Result<std::int64_t> Store::mod_time(const std::string&, std::int64_t mod_revision) {
+  const auto found = origins({mod_revision});
+  if (!found) return found.error();
+  return found->front().time;
+}
+
+void Store::warn_of_hidden_keys(const std::string& prefix, std::ostream& err) {
+  v3::warn_of_hidden_keys(client_, prefix, deadline(), err);
 }
 
 // Returns the newest revision if `revision` can be read.
@@ -65,9 +82,8 @@ Result<std::int64_t> Store::readable_revision(std::int64_t revision, const std::
   }
   if (oldest == revision) return revision;
   return Error{Code::out_of_range,
-               fmt::format("revision {} has been compacted: the oldest revision is {}. Only a "
-                           "backup has older values",
-                           revision, oldest)};
+               fmt::format("revision {} has been compacted: the oldest revision is {}. {}",
+                           revision, oldest, v3::kBackupAdvice)};
 }
 
 // Not through inspect(): an earlier release lacks this call, but has the others.
@@ -98,7 +114,8 @@ Result<std::int64_t> Store::seconds_left(std::int64_t lease) {
   const auto response = call(rpc::kLeaseTimeToLive, request);
   if (!response) return response.error();
   if (seconds_left_.size() == kRememberedLeasesMax) seconds_left_.clear();
-  return seconds_left_[lease] = response->ttl();
+  // While a leader changes, etcd reports more time than it has granted.
+  return seconds_left_[lease] = std::min(response->ttl(), response->grantedttl());
 }
 
 }  // namespace quorate::ctl::browse

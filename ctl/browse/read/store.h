@@ -1,4 +1,5 @@
-// The calls that the commands make. An error's message is ready for the user.
+// A server as a source, and the other calls that the commands make. An error's message is ready for
+// the user.
 #pragma once
 
 #include <chrono>
@@ -8,34 +9,40 @@
 #include <string>
 #include <vector>
 
-#include "ctl/browse/text/origin.h"
+#include "ctl/browse/read/source.h"
 #include "ctl/v3/client/client.h"
 #include "ctl/v3/client/error_text.h"
 #include "ctl/v3/client/quota.h"
 
 namespace quorate::ctl::browse {
 
-namespace pb = etcdserverpb;
-
 // The condition that a key still has this revision. 0: that the key is still missing.
 [[nodiscard]] pb::Compare unchanged(const std::string& key, std::int64_t mod_revision);
 
-// The least key that may begin with `prefix`. No key is empty.
-[[nodiscard]] inline std::string first_key(const std::string& prefix) {
-  return prefix.empty() ? std::string(1, '\0') : prefix;
-}
-
 // Thread: the client's loop.
-class Store {
+class Store final : public Source {
  public:
   // `timeout` limits each call. `client` must outlive the store.
   Store(v3::Client& client, std::chrono::nanoseconds timeout)
       : client_{client}, timeout_{timeout} {}
 
-  Result<pb::RangeResponse> range(const pb::RangeRequest& request);
+  Result<std::int64_t> select(const Scope& scope, const v3::TimeFlag& time,
+                              std::int64_t revision) override;
+  Result<std::int64_t> readable_revision(std::int64_t revision, const std::string& prefix) override;
+  Result<pb::RangeResponse> range(const pb::RangeRequest& request) override;
+  Outcome<std::int64_t> read_range(const pb::RangeRequest& request, const TakePage& take) override;
+  Result<pb::TxnResponse> ranges(const pb::TxnRequest& reads) override { return txn(reads); }
+  Result<std::optional<quoratepb::ListResponse>> list(
+      const quoratepb::ListRequest& request) override;
+  Result<std::int64_t> mod_time(const std::string& key, std::int64_t mod_revision) override;
+  // Recent results are remembered.
+  Result<std::int64_t> seconds_left(std::int64_t lease) override;
+  void warn_of_hidden_keys(const std::string& prefix, std::ostream& err) override;
+  Result<Coverage> visit_changes(const Span& span, VisitChange visit) override;  // past_watch.cc
+  Result<Coverage> visit_history(const std::string& key, std::int64_t limit,
+                                 VisitEvent visit) override;  // history.cc
+
   Result<pb::TxnResponse> txn(const pb::TxnRequest& request);
-  // One key with its value. Revision 0 is the newest.
-  Result<pb::RangeResponse> get(const std::string& key, std::int64_t revision = 0);
 
   // A call of proto/inspect.proto. Returns nothing if the server lacks it. The caller then uses
   // etcd's calls, and so do all later callers: a cluster may have members of both kinds.
@@ -50,17 +57,9 @@ class Store {
     return std::optional<Response>{};
   }
 
-  // Returns `revision`, or the newest one for 0. If the revision cannot be read, the error says
-  // which ones can. Requires: the user may read the key first_key(prefix).
-  Result<std::int64_t> readable_revision(std::int64_t revision, const std::string& prefix);
-
-  static constexpr std::size_t kOriginsMax = 10'000;
   Result<std::vector<Origin>> origins(const std::vector<std::int64_t>& revisions);
   // The caller's name if it sees no other user's name. Otherwise empty.
   Result<std::string> only_visible_user();
-
-  // The seconds that a lease has left; negative if it is gone. Recent results are remembered.
-  Result<std::int64_t> seconds_left(std::int64_t lease);
 
   Status check_quota(const v3::Growth& growth) {
     return v3::check_quota(client_, growth, timeout_);

@@ -13,6 +13,8 @@ struct Origin {
   std::int64_t time = 0;  // Unix time; 0: unknown
   Author author = Author::unknown;
   std::string user{};  // of Author::user
+  // If not 0, backups show only that the key was deleted between this revision and the change's.
+  std::int64_t deleted_after = 0;
 };
 
 // Reads a TimesResponse or a HistoryResponse. Earlier releases send no authors, or no times either.

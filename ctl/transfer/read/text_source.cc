@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "common/boltfile/meta.h"
 #include "common/text/utf16.h"
 #include "common/text/utf8.h"
 #include "ctl/transfer/read/entry.h"
@@ -86,6 +87,9 @@ void TextSource::refill() {
 
 void TextSource::decode(bool is_last) {
   std::string_view bytes = raw_;
+  if (encoding_ == Encoding::unknown && boltfile::parse_meta(bytes)) {
+    fail("this is a snapshot; to bring its keys back, use `undo PREFIX --from-file SNAPSHOT`");
+  }
   while (!error_ && bytes.size() >= (is_last ? 1 : kCharacterBytesMax)) {
     // Without a mark, the first character tells: it is ASCII in all formats.
     if (encoding_ == Encoding::unknown) {

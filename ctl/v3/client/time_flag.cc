@@ -61,10 +61,16 @@ Outcome<> TimeFlag::read_clock(Client& client, Deadline deadline) {
                               local_time(*parsed), local_time(now)));
 }
 
-std::optional<std::chrono::sys_seconds> TimeFlag::time() const {
+std::optional<Clock::Wall> TimeFlag::exact_time() const {
   if (!was_given()) return std::nullopt;
   ENSURE(now_);
-  return std::chrono::floor<std::chrono::seconds>(*parse_typed_time(text_, *now_));
+  return *parse_typed_time(text_, *now_);
+}
+
+std::optional<std::chrono::sys_seconds> TimeFlag::time() const {
+  const auto exact = exact_time();
+  if (!exact) return std::nullopt;
+  return std::chrono::floor<std::chrono::seconds>(*exact);
 }
 
 Result<std::int64_t> TimeFlag::revision(Client& client, Deadline deadline,
@@ -84,9 +90,8 @@ Result<std::int64_t> TimeFlag::revision(Client& client, Deadline deadline,
   const auto [earliest, latest, compacted] = **bounds;
   if (latest < compacted) {
     return Error{Code::out_of_range,
-                 fmt::format("the state at {} has been compacted: the oldest revision is {}. Only "
-                             "a backup has older values",
-                             local_time(*wanted), compacted)};
+                 fmt::format("the state at {} has been compacted: the oldest revision is {}. {}",
+                             local_time(*wanted), compacted, kBackupAdvice)};
   }
   if (earliest == latest) return latest;
   return unknown(earliest == 0 ? fmt::format("it may be {} or any before", latest)

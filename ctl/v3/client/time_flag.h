@@ -23,6 +23,10 @@ struct RevisionBounds {
 Result<std::optional<RevisionBounds>> revision_bounds(Client& client, std::chrono::sys_seconds time,
                                                       Deadline deadline);
 
+// Ends the error about a compacted state.
+inline constexpr const char* kBackupAdvice =
+    "Only a backup has older values: add --from-file, as in `undo --from-file`";
+
 class TimeFlag {
  public:
   // Adds the flag `name`, beside `revision_flag`. The set must outlive this object.
@@ -30,6 +34,8 @@ class TimeFlag {
   TimeFlag(const TimeFlag&) = delete;
   TimeFlag& operator=(const TimeFlag&) = delete;
 
+  [[nodiscard]] const std::string& name() const { return name_; }
+  [[nodiscard]] const std::string& revision_flag() const { return revision_flag_; }
   [[nodiscard]] bool was_given() const;
   // Says what is wrong with the flag, or is empty.
   [[nodiscard]] std::string mistake() const;
@@ -38,12 +44,17 @@ class TimeFlag {
   // clock, and not from this machine's. Fails if the time lies in the member's future. Does nothing
   // without the flag. Requires: there is no mistake.
   [[nodiscard]] Outcome<> read_clock(Client& client, Deadline deadline);
+  // Takes the place of read_clock() if there is no member to ask.
+  void read_own_clock() {
+    if (was_given()) now_ = std::chrono::system_clock::now();
+  }
   [[nodiscard]] bool has_read_clock() const { return now_.has_value(); }
 
   // ---- These require read_clock()
 
   // Nothing without the flag.
   [[nodiscard]] std::optional<std::chrono::sys_seconds> time() const;
+  [[nodiscard]] std::optional<Clock::Wall> exact_time() const;
   // The revision at that time, or `otherwise` without the flag. Fails rather than guess.
   Result<std::int64_t> revision(Client& client, Deadline deadline, std::int64_t otherwise) const;
 

@@ -54,6 +54,15 @@ std::uint64_t ArchivedChanges::bytes() const {
 
 Status ArchivedChanges::replay(TakeRow take, datadir::UnversionedState* state,
                                Report report) const {
+  const auto take_row = [&](const mvcc::StoredRow& row, std::optional<Clock::Wall>) {
+    take(row);
+    return Status{};
+  };
+  return replay_timed(take_row, state, report);
+}
+
+Status ArchivedChanges::replay_timed(TakeTimedRow take, datadir::UnversionedState* state,
+                                     Report report) const {
   const std::uint64_t whole_bytes = bytes();
   mvcc::RevisionPair last{plan_.base.point.revision, 0};
   const auto broken = [&] {
@@ -63,13 +72,14 @@ Status ArchivedChanges::replay(TakeRow take, datadir::UnversionedState* state,
   const auto take_block = [&](const Point& before, const BlockHead& head,
                               std::string_view payload) -> Result<bool> {
     if (before.index >= plan_.end.index) return false;
+    std::optional<Clock::Wall> time;
+    if (timing_of(payload) != Timing::late) time = head.end.time;
     Status read = parse_rows(payload, [&](const mvcc::StoredRow& row) -> Status {
       const mvcc::RevisionPair at = row.fields.revision;
       if (at.main <= before.revision || at.main > plan_.end.revision) return {};
       if (at <= last || at.main > last.main.next()) return broken();
       last = at;
-      take(row);
-      return {};
+      return take(row, time);
     });
     if (read && state != nullptr) read = apply_entries(plan_, before, payload, *state);
     if (read) read = report(bytes_up_to(head.end.index, plan_, whole_bytes));

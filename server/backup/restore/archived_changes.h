@@ -15,6 +15,9 @@ class ArchivedChanges final : public datadir::LaterChanges {
   [[nodiscard]] Revision compacted() const override { return plan_.compacted; }
   Status replay(TakeRow take, datadir::UnversionedState* state, Report report) const override;
   Status reread(const datadir::KeptRows& kept, TakeRow take, Report report) const override;
+  // As replay(), with the time of each row's block, unless the block is late. `take` may fail.
+  using TakeTimedRow = FunctionRef<Status(const mvcc::StoredRow&, std::optional<Clock::Wall>)>;
+  Status replay_timed(TakeTimedRow take, datadir::UnversionedState* state, Report report) const;
   // Reads the rows as a restore does, and discards them.
   Status check() const;
 

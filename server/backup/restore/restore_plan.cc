@@ -242,7 +242,7 @@ Result<RestorePlan> make_plan(const Catalog& catalog, const Reach& chosen,
     const std::string text = describe(wanted) + " cannot be restored: " + *loss +
                              ". The nearest earlier state is " + describe(plan.end);
     if (wanted.base) return Error{Code::out_of_range, text + ". Give all members another point"};
-    if (!wanted.ignores_gap) return Error{Code::out_of_range, text + "; --ignore-gap restores it"};
+    if (!wanted.ignores_gap) return Error{Code::out_of_range, text + std::string{kIgnoreGapAdvice}};
     plan.warnings.push_back(text);
   }
   if (!wanted.time || !chosen.end.refused) return plan;
@@ -251,9 +251,10 @@ Result<RestorePlan> make_plan(const Catalog& catalog, const Reach& chosen,
   const bool is_silent = chosen.next_timing == Timing::prompt && !catalog.is_from_bucket &&
                          *wanted.time - plan.end.time > kLongSilence;
   if (chosen.next_timing == Timing::late || is_silent) {
-    plan.warnings.push_back("this member archived nothing from " + local_time(plan.end.time) +
-                            " to " + local_time(*chosen.end.refused) +
-                            ". Changes that other members made in that time are left out");
+    plan.time_warning = "this member archived nothing from " + local_time(plan.end.time) + " to " +
+                        local_time(*chosen.end.refused) +
+                        ". Changes that other members made in that time are left out";
+    plan.warnings.push_back(plan.time_warning);
   }
   return plan;
 }

@@ -24,6 +24,9 @@ struct Wanted {
   [[nodiscard]] bool is_newest() const { return !revision && !time && !index; }
 };
 
+// Ends the error about a state that is lost.
+inline constexpr std::string_view kIgnoreGapAdvice = "; --ignore-gap restores it";
+
 struct RestorePlan {
   SnapshotInfo base;
   std::vector<Segment> segments;
@@ -34,6 +37,7 @@ struct RestorePlan {
   bool drops_entries = false;           // that block has other changes before the next revision
   std::vector<std::string> warnings{};  // messages; they name all that is newer (left_out.h)
   Revision compacted{};                 // by the changes up to `end`; 0 if they have no compaction
+  std::string time_warning{};  // also in `warnings`: why the wanted time may have had a later state
 };
 
 // Checks the hash of the chosen snapshot, and falls back on an older snapshot if the check fails.

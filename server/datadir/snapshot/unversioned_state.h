@@ -16,14 +16,17 @@ class BackendFiller;
 
 class UnversionedState {
  public:
+  using Pairs = std::map<std::pair<replica::Bucket, std::string>, std::string>;
+
   void add(replica::BucketChange change);
   void add(v2store::NodeChange node);
   void set_v2_index(v2store::EventIndex index) { v2_index_ = index; }
 
   void write_to(BackendFiller& backend) const;
+  [[nodiscard]] const Pairs& pairs() const { return pairs_; }
 
  private:
-  std::map<std::pair<replica::Bucket, std::string>, std::string> pairs_;
+  Pairs pairs_;
   std::map<std::string, v2store::NodeState> nodes_;
   std::optional<v2store::EventIndex> v2_index_;
 };

@@ -1,9 +1,10 @@
 """A snapshot of 200 MB, half of it keys of v2, takes less than 64 MB of memory: when it is
-saved, when it is restored, and when the server makes and checks it as a backup of its own."""
+saved, restored or read, and when the server makes and checks it as a backup of its own."""
 
 import json
 import re
 import resource
+import subprocess
 import tempfile
 import urllib.request
 from pathlib import Path
@@ -45,8 +46,9 @@ def save_and_restore(options, first, second):
             ask_v2(member, "PUT", number, f"value={value_of(number)}".encode())
         file = f"{first}/snapshot.db"
         for command in (["save", file, f"--endpoints=127.0.0.1:{member.port}"],
-                        ["restore", file, f"--data-dir={second}/data"]):
-            ctl_output("snapshot", *command)
+                        ["restore", file, f"--data-dir={second}/data"],
+                        ["get", file, "", "--prefix", "-w", "json"]):
+            ctl_output("snapshot", *command, stdout=subprocess.DEVNULL)
             # This covers only children that have exited, so it excludes the server.
             check_memory(command[0], resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss * 1024)
 

@@ -1,8 +1,11 @@
 """The past of a key comes from a --backup-dir or a snapshot, without a server."""
 
+import gzip
+import json
 import pathlib
 
 from past_case import PastCases
+from random_reads import RandomReads, compare
 from support.cases.member_case import MemberCase, main
 from support.ctl import ctl_output, endpoints, run_ctl
 
@@ -39,12 +42,51 @@ class DirectoryTest(PastCases, MemberCase):
                                       "revision 3: changed, time unknown\n  two\n")
         self.assertIn("compacted", done.stderr)
         self.assertEqual(self.get("k", f"--revision={compacted}", "--raw").stdout, "two")
-        for revision in (compacted - 1, 6):
+        self.assertEqual(self.get("k", "--revision=3", "--raw").stdout, "two")
+        for revision in (2, 6):
             self.assertIn("has the revisions 4 to 5",
                           self.get("k", f"--revision={revision}", status=1).stderr)
         self.assertIn("--backup-dir", self.get("k", "--time=1h", status=128).stderr)
         self.assertIn("needs --from-file",
                       run_ctl("history", "k", "--history=a", status=128).stderr)
+
+    def test_a_snapshot_and_a_stopped_member_print_what_the_server_prints(self):
+        member = self.single()
+        reads = RandomReads(member)
+        reads.write(30)
+        reads.compact()
+        reads.write(30)
+        file = self.path("s.db")
+        ctl_output(endpoints(member), "snapshot", "save", file)
+        reads.compare_undo(self, "--from-file", file)
+        many, few = reads.ask_server(rounds=8), reads.ask_server(rounds=1)
+        member.stop()
+        compare(self, many, "--from-file", file)
+        compare(self, few, "--from-file", member.directory)
+        words, expected = few[-1]  # a diff, which reads two states
+        packed = gzip.compress(pathlib.Path(file).read_bytes())
+        self.assertEqual(ctl_output(*words, "--from-file=-", input=packed, text=False).decode(),
+                         expected)
+
+    def test_values_that_fill_pages_and_temporary_files(self):
+        member = self.single(*self.flags)
+        self.await_backup(1)
+        for number, key in enumerate("abcdefg" + "k" * 12):
+            last = member.put(key, f"{number:02}" * 350_000)
+        self.await_backup(last)
+        for words, name in ((["get", "", "--prefix"], "kvs"), (["history", "k"], "changes")):
+            found, expected = (
+                [each["value"] for each in json.loads(ctl_output(*words, "-w=json", source))[name]]
+                for source in (f"--from-file={self.source}", endpoints(member)))
+            self.assertTrue(found == expected, words)
+
+    def test_flags_that_cannot_apply_are_refused(self):
+        for name in ("get", "ls", "tree", "du", "export", "log", "history", "diff", "undo"):
+            self.assertIn("needs a name", run_ctl(name, "k", "--from-file=", status=128).stderr)
+        for name, flag in (("get", "--stream"), ("get", "--consistency=s"), ("ls", "--time=1h"),
+                           ("log", "--user-name=bob"), ("log", "--until=1h"),
+                           ("du", "--history=a"), ("undo", "--skip-hash-check")):
+            self.assertIn(flag.split("=")[0], self.read(name, "k", flag, status=128).stderr)
 
 
 if __name__ == "__main__":

@@ -1,13 +1,17 @@
-"""`history --from-file` and `snapshot get` on the backups of a server, whatever holds them."""
+"""`--from-file` and `snapshot get` on the backups of a server, whatever holds them."""
 
 import json
+import time
 
+from random_reads import RandomReads, compare
 from support.ctl import ctl_output, endpoints, run_ctl
 from support.waiting import wait_for
 
 
 class PastCases:
     """For a MemberCase that has `source`, the server's `flags`, and `read_flags`."""
+
+    maxDiff = None
 
     def look(self, *words, status=0):
         return run_ctl(*words, *self.read_flags, status=status)
@@ -17,6 +21,12 @@ class PastCases:
 
     def history(self, *words):
         return self.look("history", "k", "--from-file", self.source, *words)
+
+    def read(self, *words, status=0):
+        return self.look(*words, "--from-file", self.source, status=status)
+
+    def undo(self, member, *words, status=0):
+        return self.read(endpoints(member), "undo", "--yes", *words, status=status)
 
     def await_backup(self, revision):
         def is_there():
@@ -79,3 +89,62 @@ class PastCases:
         self.assertIn(f"gap, so changes of the revisions 3 to {last}", self.history().stderr)
         self.assertIn("--ignore-gap", self.get("k", "--revision=3", status=1).stderr)
         self.assertEqual(self.get("k", "--revision=3", "--ignore-gap", "--raw").stdout, "before")
+        self.assertEqual(self.get("k", "--revision=4", "--raw").stdout, "kept")
+        for words in (["k", "--exact", "--to-revision=3"], ["k", "--to-revision=4"]):
+            self.assertIn("nearest earlier", self.undo(member, *words, status=1).stderr)
+        self.assertEqual(member.get("k"), "after")
+        self.assertIn("have a gap", self.read("log").stderr)
+        self.assertEqual(self.read("log", f"--from-revision={last}").stderr, "")
+
+    def test_each_command_prints_what_the_server_prints(self):
+        member = self.single(*self.flags)
+        self.await_backup(1)
+        reads = RandomReads(member)
+        self.await_backup(reads.write(60))
+        source = "--from-file", self.source, *self.read_flags
+        reads.compare_undo(self, *source)
+        outputs = reads.ask_server(rounds=4)
+        member.stop()
+        compare(self, outputs, *source)
+
+    def test_a_mistake_is_found_and_undone_by_its_time(self):
+        member = self.single(*self.flags)
+        self.await_backup(1)
+        self.await_backup(member.put("k", "precious"))
+        before = int(time.time())
+        wait_for("the next second", lambda: time.time() >= before + 1)
+        self.await_backup(self.write_and_compact(member, None))
+        self.assertRegex(self.read("log", "k", f"--since={before + 1}").stdout,
+                         r"KEY\n +3 .* deleted  k\n$")
+        self.assertRegex(self.read("log", f"--until={before}").stdout, r"KEY\n +2 .* k\n$")
+        self.assertEqual(self.read(endpoints(member), "diff", "k", f"--from-time={before}").stdout,
+                         "deleted k\n- precious\n")
+        self.assertIn("add --to-revision or --to-time", self.undo(member, "k", status=1).stderr)
+        self.assertIn("use --to-revision 2",
+                      self.undo(member, "k", "--to-revision=3", status=1).stderr)
+        self.assertIn("begin with", self.undo(member, "k", "--to-time=1h", status=1).stderr)
+        self.assertIn("The backup has revision 2, as of 2",
+                      self.undo(member, "k", f"--to-time={before}").stdout)
+        self.assertEqual((member.get("k"), member.get("other")), ("precious", "v"))
+
+        stranger = self.single(name="b")
+        self.assertIn("the backup is of cluster",
+                      self.undo(stranger, "--all", "--to-revision=4").stderr)
+        self.assertEqual(stranger.get("other"), "v")
+
+    def test_a_key_that_is_older_than_the_backups_and_deleted_between_them(self):
+        member = self.single()
+        for value in ("precious", None):
+            last = self.write_and_compact(member, value)
+            member.stop()
+            member.start(*self.flags)
+            self.await_backup(last)
+            member.stop()
+            member.start()
+        self.assertEqual(self.history().stdout,
+                         "revision 5: deleted between revisions 3 and 5, time unknown\n"
+                         "revision 2: created, time unknown\n  precious\n")
+        self.assertRegex(self.read("log", "k").stdout, r" 4-5  unknown +deleted  k\n")
+        self.assertIn("begin with", self.undo(member, "k", "--to-revision=2", status=1).stderr)
+        self.undo(member, "k", "--exact", "--to-revision=2")
+        self.assertEqual(member.get("k"), "precious")

@@ -1,6 +1,7 @@
 """history and diff show what has happened, and undo takes it back without losing other changes."""
 
 import os
+import pathlib
 
 from browse_case import BrowseCase
 from support.cases.shared_server import main
@@ -158,7 +159,7 @@ class Diff(BrowseCase):
 
 
 class LargeSnapshot(BrowseCase):
-    def test_keys_that_do_not_fit_in_one_pass_are_each_compared_once(self):
+    def test_keys_that_do_not_fit_in_one_page_are_each_compared_once(self):
         if not self.options.server:
             self.skipTest("one kind of server is enough to make the file")
         keys = [f"{n:02}" + "k" * 1_000_000 for n in range(70)]
@@ -170,6 +171,52 @@ class LargeSnapshot(BrowseCase):
         self.put(keys[68], "new")
         self.assertEqual([line[:10] for line in self.lines("diff", "--from-file", snapshot)],
                          ["created 00", "+ v", "changed 68", "- v", "+ new"])
+
+
+class UndoFromFile(BrowseCase):
+    def save(self):
+        file = pathlib.Path(self.scratch, "backup.db")
+        self.run_ctl("snapshot", "save", file)
+        return file
+
+    def test_only_the_keys_that_differ_come_back(self):
+        self.put("a/leased", b"\0\xff", self.grant())
+        self.put("a/lock", "held", gone := self.grant())
+        before = self.put_all(["a/changed", "a/deleted", "a/same", "b"], "old")
+        file = self.save()
+        self.revoke(gone)
+        expected = self.stored() | {b"b": (b"new", 0)}
+        self.put_all(["a/changed", "a/created", "a/leased", "b"], "new")
+        self.compact(self.delete("a/deleted"))
+        self.assertIn("undo --from-file", self.refusal("undo", "a/", "--to-revision", before, "-y"))
+        self.assertIn("undo PREFIX --from-file", self.refusal("import", file, status=3))
+        plan = self.run_ctl("undo", "a/", "--from-file", file, "-y", status=1).stdout.splitlines()
+        self.assertRegex(plan[0], f"^The backup has revision {before}; .* modified at 2")
+        self.assertEqual(plan[1:6], ["change a/changed", "delete a/created", "create a/deleted",
+                                     "change a/leased", "skip a/lock (its lease is gone)"])
+        self.assertEqual(self.stored(), expected)
+
+    def test_a_wrong_or_corrupt_file_changes_nothing(self):
+        self.put("a/k", "precious")
+        file = self.save()
+        intact = file.read_bytes()
+        changed = self.put_all(["a/k", "a/new", "b/k"])
+        for words in (["b/"], ["--pattern", "a/n*"]):
+            self.assertIn("has none of these keys",
+                          self.refusal("undo", *words, "--from-file", file, "-y"))
+        for content, message in ((intact.replace(b"precious", b"preci0us"), "is corrupt"),
+                                 (intact[:-32] + bytes(4096), "has no hash")):
+            file.write_bytes(content)
+            self.assertIn(message, self.refusal("undo", "a/", "--from-file", file, "-y"))
+        self.assertEqual(self.revision(), changed)
+
+    def test_a_user_needs_permission_only_for_the_prefix(self):
+        self.put_all(["a/k", "b/k"])
+        undo = ["undo", "--from-file", self.save(), "-y"]
+        self.clear()
+        user = self.limited_user(readwrite="a/")
+        self.assertIn("permission denied", self.refusal(*undo, "--all", user))
+        self.assertEqual(self.json(*undo, "a/", user)["done"], 1)
 
 
 class Undo(BrowseCase):

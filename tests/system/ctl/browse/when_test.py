@@ -67,7 +67,7 @@ class Log(WhenCase):
                                (["ls", "--time", "2099-01-01"], "is in the future"),
                                (["export", "--time", "1h", "--rev", 2], "not both"),
                                (["undo", "--to-time", "12", "k", "--yes"], "--to-time: "),
-                               (["diff", "--from-time", "1h", "--from-file", "f"], "one of"),
+                               (["diff", "--from-time", "1h", "--from-file", "f"], "neither"),
                                (["log", "--since", "1h", "--until", "2h"], "is after")):
             self.assertIn(message, self.refusal(*words, status=128))
 

@@ -6,7 +6,7 @@
 
 #include "common/boltfile/file_writer.h"
 #include "common/crc32c.h"
-#include "ctl/offline/snapshot_keys.h"
+#include "proto/kv.pb.h"
 #include "tests/unit/common/temp_dir.h"
 
 using namespace quorate;
@@ -92,21 +92,4 @@ TEST_CASE("corruption is found wherever it is") {
   CHECK(snapshot_status(dir.file("x.db"))
             .error()
             .message.starts_with("snapshot file integrity check failed. 1 errors found.\n"));
-}
-
-TEST_CASE("a lookup finds the newest state of each key") {
-  const TempDir dir;
-  write(dir.file("x.db"), image());
-  const auto file = boltfile::File::open(dir.file("x.db"));
-  REQUIRE(file.has_value());
-  const auto found = [&](std::string_view prefix) {
-    const auto keys = find_keys(*file, prefix);
-    REQUIRE(keys.has_value());
-    std::string text;
-    for (const mvccpb::KeyValue& kv : *keys) text += kv.key() + '=' + kv.value() + ' ';
-    return text;
-  };
-  CHECK(found("") == "app/a=3 c=4 ");
-  CHECK(found("app/") == "app/a=3 ");
-  CHECK(found("nope").empty());
 }

@@ -1,25 +1,32 @@
+// `snapshot ls` and `snapshot get`
 #include <ostream>
 
+#include "ctl/keys/backup_output.h"
+#include "ctl/keys/commands.h"
 #include "ctl/offline/backup_listing.h"
-#include "ctl/offline/commands.h"
-#include "ctl/offline/past_keys.h"
-#include "ctl/offline/snapshot_keys.h"
-#include "ctl/offline/snapshot_source.h"
-#include "ctl/offline/wanted_state.h"
 #include "ctl/shell/invocation.h"
 #include "ctl/shell/text/text.h"
+#include "ctl/v3/client/key_range.h"
 #include "ctl/v3/output/decoding.h"
 #include "ctl/v3/output/raw_value.h"
 
-namespace quorate::ctl::offline {
+namespace quorate::ctl::keys {
 namespace {
 
-// Returns the keys as the response that a server would give.
-v3::pb::RangeResponse response_with(std::vector<mvccpb::KeyValue> keys) {
-  v3::pb::RangeResponse response;
-  for (mvccpb::KeyValue& kv : keys) *response.add_kvs() = std::move(kv);
-  response.set_count(static_cast<std::int64_t>(keys.size()));
-  return response;
+v3::pb::RangeRequest request_for(const browse::Scope& scope) {
+  v3::pb::RangeRequest request;
+  request.set_key(scope.prefix);
+  if (!scope.is_exact) request.set_range_end(v3::prefix_end(scope.prefix));
+  return request;
+}
+
+Outcome<> load_keys(browse::BackupSource& backup, const browse::Scope& scope,
+                    const offline::StateQuery& query) {
+  const auto loaded = backup.load(scope, query);
+  if (loaded) return {};
+  const std::string advice = "`snapshot ls " + backup.reader().options().argument +
+                             " -w json` lists the snapshots, times and revisions.\n";
+  return Failure{kExitError, loaded.error().message, backup.reader().is_folder() ? advice : ""};
 }
 
 class SnapshotLs final : public Command {
@@ -37,7 +44,7 @@ class SnapshotLs final : public Command {
                              "  quoratectl snapshot ls /backups/quorate",
                  .group = Group::none}},
         output_{output} {
-    source_.add_to(flags());
+    options_.source.add_to(flags());
   }
 
   Outcome<> run(Invocation& invocation, const std::vector<std::string>& args) override {
@@ -46,33 +53,39 @@ class SnapshotLs final : public Command {
     }
     const auto printer = output_.printer(invocation.out, invocation.err);
     if (!printer) return printer.error();
-    const auto is_folder = is_folder_of_backups(args[0]);
-    if (!is_folder) return Failure{kExitError, is_folder.error().message};
-    if (args.size() == 1 && *is_folder) {
-      return list_backups(args[0], source_, (*printer)->format(), OnCorruption::list, invocation);
+    if (args.size() == 1) {
+      const auto is_folder = offline::is_folder_of_backups(args[0]);
+      if (!is_folder) return Failure{kExitError, is_folder.error().message};
+      if (*is_folder) {
+        return offline::list_backups(args[0], options_.source, (*printer)->format(),
+                                     offline::OnCorruption::list, invocation);
+      }
     }
-    const auto file = open_checked(args[0], source_);
-    if (!file) return Failure{kExitError, file.error().message};
-    const std::string prefix = args.size() > 1 ? args[1] : "";
-    if ((*printer)->format() == v3::OutputFormat::simple) {
-      return print_names(*file, prefix, invocation.out);
-    }
-    auto keys = find_keys(*file, prefix, Values::without);
-    if (!keys) return Failure{kExitError, keys.error().message};
-    return (*printer)->get(response_with(std::move(*keys)));
+    options_.argument = args[0];
+    browse::BackupSource backup{options_, invocation.err};
+    const browse::Scope scope{args.size() > 1 ? args[1] : ""};
+    if (auto loaded = load_keys(backup, scope, {}); !loaded) return loaded;
+    return print_names(backup, request_for(scope), **printer, invocation);
   }
 
  private:
-  Outcome<> print_names(const boltfile::File& file, std::string_view prefix,
-                        std::ostream& out) const {
-    const auto names = list_keys(file, prefix);
-    if (!names) return Failure{kExitError, names.error().message};
-    for (const std::string& name : *names) out << (output_.hex ? hex_bytes(name) : name) << '\n';
-    return {};
+  Outcome<> print_names(const browse::BackupSource& backup, v3::pb::RangeRequest request,
+                        v3::Printer& printer, Invocation& invocation) const {
+    if (printer.format() == v3::OutputFormat::simple) {
+      for (const auto* key : backup.state().find(request.key(), request.range_end())) {
+        invocation.out << (output_.hex ? hex_bytes(key->first) : key->first) << '\n';
+      }
+      return {};
+    }
+    request.set_keys_only(true);
+    v3::Decoder none{v3::Decoder::Mode::off, {}, invocation.err};
+    const auto printed =
+        print_backup_range(backup, request, Header::empty, none, printer, invocation.out);
+    return printed ? Outcome<>{} : printed.error();
   }
 
   const v3::OutputFlags& output_;
-  SourceOptions source_;
+  offline::ReaderOptions options_;
 };
 
 class SnapshotGet final : public Command {
@@ -95,12 +108,11 @@ class SnapshotGet final : public Command {
     flags().add("prefix", is_prefix_, "show all keys that begin with <key>");
     flags().add("print-value-only", is_value_only_, "print only the values");
     flags().add("raw", is_raw_, v3::kRawHelp);
-    flags().add("revision", state_.revision, "show the keys as they were at this revision");
-    flags().add("time", state_.time, "show the keys of an archive as of this local time");
-    flags().add("history", state_.history, "the history to read, if the backups have several");
-    flags().add("ignore-gap", state_.ignores_gap,
+    flags().add("revision", revision_, "show the keys as they were at this revision");
+    flags().add("history", options_.history, "the history to read, if the backups have several");
+    flags().add("ignore-gap", options_.ignores_gap,
                 "read the nearest earlier state if the backups lack the requested one");
-    source_.add_to(flags());
+    options_.source.add_to(flags());
   }
 
   Outcome<> run(Invocation& invocation, const std::vector<std::string>& args) override {
@@ -108,7 +120,7 @@ class SnapshotGet final : public Command {
       return checked;
     }
     if (args.size() != 2) return bad_args("snapshot get requires a file and a key");
-    if (state_.revision < 0) return bad_args("--revision must not be negative");
+    if (revision_ < 0) return bad_args("--revision must not be negative");
     if (auto checked = is_raw_ ? v3::check_raw(*this) : Outcome<>{}; !checked) return checked;
     const auto printer = output_.printer(invocation.out, invocation.err);
     if (!printer) return printer.error();
@@ -117,26 +129,39 @@ class SnapshotGet final : public Command {
     }
     auto decoder = decode_.decoder(output_, invocation.err);
     if (!decoder) return decoder.error();
-    auto keys = read_past_keys({args[0], source_, flags(), invocation.err}, state_, args[1],
-                               is_prefix_ ? Match::prefix : Match::whole_key);
-    if (!keys) return keys.error();
-    const v3::pb::RangeResponse response = response_with(std::move(*keys));
-    if (is_raw_) return v3::print_raw(response, args[1], invocation.out);
+    options_.argument = args[0];
+    browse::BackupSource backup{options_, invocation.err};
+    if (auto opened = backup.reader().open(flags(), ""); !opened) return opened;
+    if (const std::string wrong = time_.mistake(); !wrong.empty()) return bad_args(wrong);
+    time_.read_own_clock();
+    const browse::Scope scope{args[1], !is_prefix_};
+    const offline::StateQuery query{
+        .revision = revision_, .time = time_.exact_time(), .revision_flag = "ignore-gap"};
+    if (auto loaded = load_keys(backup, scope, query); !loaded) return loaded;
+    if (is_raw_) {
+      const auto response = backup.get(args[1]);
+      if (!response) return Failure{kExitError, response.error().message};
+      return v3::print_raw(*response, args[1], invocation.out);
+    }
     if (is_value_only_) {
       (*printer)->show_values_only();
       decoder->separate_documents();
     }
-    if (auto printed = decoder->print(response, **printer); !printed) return printed;
+    const auto printed = print_backup_range(backup, request_for(scope), Header::empty, *decoder,
+                                            **printer, invocation.out);
+    if (!printed) return printed.error();
     return decoder->finish();
   }
 
  private:
   const v3::OutputFlags& output_;
-  SourceOptions source_;
+  offline::ReaderOptions options_;
   bool is_prefix_ = false;
   bool is_value_only_ = false;
   bool is_raw_ = false;
-  StateFlags state_;
+  std::int64_t revision_ = 0;
+  v3::TimeFlag time_{flags(), "time", "revision",
+                     "show the keys of an archive as of this local time"};
   v3::DecodeFlags decode_{*this};
 };
 
@@ -150,4 +175,4 @@ std::unique_ptr<Command> make_snapshot_get(const v3::OutputFlags& output) {
   return std::make_unique<SnapshotGet>(output);
 }
 
-}  // namespace quorate::ctl::offline
+}  // namespace quorate::ctl::keys

@@ -1,4 +1,4 @@
-#include "ctl/browse/spool.h"
+#include "ctl/browse/read/spool.h"
 
 #include <fmt/format.h>
 
@@ -12,8 +12,8 @@ constexpr std::size_t kBufferBytesMax = std::size_t{4} << 20;
 }  // namespace
 
 Status Spool::add(const std::string& message) {
-  sizes_.push_back(message.size());
   buffer_ += message;
+  ends_.push_back(bytes());
   if (buffer_.size() < kBufferBytesMax) return {};
   Status written = file_.is_open() ? Status{} : file_.create_in(directory_);
   if (written) written = file_.append(buffer_);
@@ -23,17 +23,20 @@ Status Spool::add(const std::string& message) {
   return {};
 }
 
+Result<std::string> Spool::at(std::size_t index) const {
+  const std::uint64_t offset = index == 0 ? 0 : ends_[index - 1];
+  const std::size_t length = ends_[index] - offset;
+  if (offset >= file_bytes_) return buffer_.substr(offset - file_bytes_, length);
+  std::string message(length, '\0');
+  if (const Status read = file_.read(offset, message); !read) return file_error(read.error());
+  return message;
+}
+
 Status Spool::for_each(FunctionRef<Status(const std::string& message)> visit) const {
-  std::uint64_t offset = 0;
-  for (const std::size_t size : sizes_) {
-    std::string message(size, '\0');
-    if (offset >= file_bytes_) {
-      buffer_.copy(message.data(), size, offset - file_bytes_);
-    } else if (const Status read = file_.read(offset, message); !read) {
-      return file_error(read.error());
-    }
-    offset += size;
-    if (Status visited = visit(message); !visited) return visited;
+  for (std::size_t index = 0; index < size(); ++index) {
+    const auto message = at(index);
+    if (!message) return message.error();
+    if (Status visited = visit(*message); !visited) return visited;
   }
   return {};
 }

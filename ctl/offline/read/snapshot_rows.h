@@ -1,17 +1,13 @@
-// The keys in a snapshot file.
+// The rows of a snapshot file, in the order of their revisions.
 #pragma once
 
 #include <cstdint>
 #include <optional>
-#include <set>
-#include <string>
 #include <string_view>
-#include <vector>
 
 #include "common/boltfile/cursor.h"
 #include "common/boltfile/file.h"
 #include "common/result.h"
-#include "proto/kv.pb.h"
 
 namespace quorate::ctl::offline {
 
@@ -23,6 +19,9 @@ struct KeyChange {
   std::string_view record;  // an encoded mvccpb::KeyValue
   bool is_deletion = false;
 };
+
+// Requires: the pair is one of the bucket `key`.
+Result<KeyChange> parse_change(const boltfile::Pair& pair);
 
 // All changes that the file still has, oldest first. `file` must outlive this object.
 class KeyChanges {
@@ -48,15 +47,5 @@ struct KeptRevisions {
   std::int64_t last = 0;
 };
 Result<KeptRevisions> kept_revisions(const boltfile::File& file);
-
-// The keys that begin with `prefix` and exist after the last change.
-using KeyNames = std::set<std::string, std::less<>>;
-Result<KeyNames> list_keys(const boltfile::File& file, std::string_view prefix);
-
-enum class Values : std::uint8_t { with, without };
-Result<mvccpb::KeyValue> parse_key_value(std::string_view record, Values values);
-// The keys that begin with `prefix` as they are after the last change, sorted.
-Result<std::vector<mvccpb::KeyValue>> find_keys(const boltfile::File& file, std::string_view prefix,
-                                                Values values = Values::with);
 
 }  // namespace quorate::ctl::offline

@@ -18,14 +18,18 @@ class Spool {
 
   // The message is kept even if the file cannot be written.
   Status add(const std::string& message);
+  [[nodiscard]] std::size_t size() const { return ends_.size(); }
+  [[nodiscard]] std::uint64_t bytes() const { return file_bytes_ + buffer_.size(); }
+  // Requires: index < size().
+  [[nodiscard]] Result<std::string> at(std::size_t index) const;
   // Stops at the first error.
   Status for_each(FunctionRef<Status(const std::string& message)> visit) const;
 
  private:
   [[nodiscard]] Error file_error(const Error& cause) const;
 
-  const std::string directory_;
-  std::vector<std::size_t> sizes_;
+  std::string directory_;
+  std::vector<std::uint64_t> ends_;  // the offset after each message
   TempFile file_;
   std::uint64_t file_bytes_ = 0;  // of whole messages
   std::string buffer_;            // the messages after those in the file

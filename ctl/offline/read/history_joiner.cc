@@ -1,0 +1,188 @@
+#include "ctl/offline/read/history_joiner.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/fs/posix_disk.h"
+#include "ctl/offline/bucket_backups.h"
+#include "ctl/offline/read/snapshot_rows.h"
+#include "ctl/offline/wanted_state.h"
+
+namespace quorate::ctl::offline {
+namespace {
+
+std::int64_t second_of(const backup::Point& point) {
+  return std::chrono::system_clock::to_time_t(point.time);
+}
+
+}  // namespace
+
+bool HistoryJoiner::is_before(const backup::Point& point) const {
+  return point.revision.value() <= query_.after || second_of(point) < query_.since;
+}
+
+bool HistoryJoiner::is_intact(const backup::SnapshotInfo& snapshot) {
+  const auto [known, is_new] = is_intact_.try_emplace(snapshot.path);
+  if (!is_new) return known->second;
+  const Status intact = backup::check_snapshot(snapshot);
+  if (!intact) scan_.warn(snapshot.path.string() + " is left out: " + intact.error().message);
+  return known->second = intact.has_value();
+}
+
+Status HistoryJoiner::add_row(const BackupRow& row) {
+  if (row.version == 0) {
+    live_.erase(std::string{row.key});
+  } else {
+    live_.emplace(row.key);
+  }
+  const std::int64_t earliest = row.deleted_after != 0 ? row.deleted_after + 1 : row.revision;
+  if (row.revision <= query_.after || earliest > query_.last) return {};
+  return scan_.take(row);
+}
+
+// A compaction removes all rows of a deleted key. So if a key existed before a gap, and has no row
+// up to the compaction that ends the gap, it was deleted in the gap.
+Status HistoryJoiner::add_snapshot(const std::string& path) {
+  const auto file = boltfile::File::open(path);
+  if (!file) return file.error();
+  const auto kept = kept_revisions(*file);
+  if (!kept) return kept.error();
+  const std::int64_t known = std::exchange(known_, std::max(known_, kept->last));
+  std::set<std::string, std::less<>> missing;
+  if (known == 0) {
+    coverage_.is_compacted = kept->compacted - 1 > query_.after;
+    if (!query_.has_survivors) query_.after = std::max(query_.after, kept->compacted - 1);
+  } else if (kept->compacted > known) {
+    coverage_.gaps.push_back({known, kept->compacted,
+                              gap_ ? gap_->why : "they were compacted, and no archive has them"});
+    missing = live_;
+  }
+  gap_.reset();
+  const auto add_deletions = [&]() -> Status {
+    for (const std::string& key : std::exchange(missing, {})) {
+      Status added = add_row({.key = key, .revision = kept->compacted, .deleted_after = known});
+      if (!added) return added;
+    }
+    return {};
+  };
+  Status read = scan_.read_snapshot(*file, INT64_MAX, [&](const BackupRow& row) -> Status {
+    if (row.revision <= kept->compacted) {
+      missing.erase(std::string{row.key});
+    } else if (Status added = add_deletions(); !added) {
+      return added;
+    }
+    return row.revision > known ? add_row(row) : Status{};
+  });
+  return read ? add_deletions() : read;
+}
+
+Status HistoryJoiner::add_base(const backup::SnapshotInfo& snapshot) {
+  if (is_before(snapshot.point))
+    query_.after = std::max(query_.after, snapshot.point.revision.value());
+  reached_ = snapshot.point.index;
+  is_past_time_ = second_of(snapshot.point) > query_.until;
+  return add_snapshot(snapshot.path.string());
+}
+
+Result<Index> HistoryJoiner::add_archive(const backup::History& history,
+                                         const backup::Point& from) {
+  PosixDisk disk;
+  const auto take_block = [&](const backup::Point&, const backup::BlockHead& head,
+                              std::string_view payload) -> Result<bool> {
+    const bool is_dated = backup::timing_of(payload) != backup::Timing::late;
+    const std::int64_t time = is_dated ? second_of(head.end) : 0;
+    if (time > query_.until) is_past_time_ = true;
+    if (is_done()) return false;
+    if (is_before(head.end)) query_.after = std::max(query_.after, head.end.revision.value());
+    Status read = backup::parse_rows(payload, [&](const mvcc::StoredRow& row) {
+      const bool is_taken = row.fields.revision.main.value() > known_ && scan_.selects(row.key);
+      return is_taken ? add_row(row_of(row, time)) : Status{};
+    });
+    if (read) read = scan_.advance(backup::kBlockHeadBytes + payload.size());
+    if (!read) return read.error();
+    known_ = std::max(known_, head.end.revision.value());
+    return true;
+  };
+  const auto end = backup::walk_archive(disk, history.segments, from, take_block);
+  if (!end) return end.error();
+  if (end->reached.index > reached_ || (end->reached.index == reached_ && end->gap)) {
+    reached_ = end->reached.index;
+    gap_ = end->gap;
+  }
+  return end->reached.index;
+}
+
+Status HistoryJoiner::add_catalog(const backup::Catalog& catalog, const std::string& id) {
+  std::multimap<Index, std::pair<const backup::History*, const backup::SnapshotInfo*>> starts;
+  for (const backup::History& history : catalog.histories) {
+    if (!history.origin.history.starts_with(id)) continue;
+    for (const backup::Segment& segment : history.segments) scan_.expect(segment.bytes);
+    auto first = history.snapshots.end() - 1;
+    while (first != history.snapshots.begin() && !(is_before(first->point) && is_intact(*first)))
+      --first;
+    for (; first != history.snapshots.end(); ++first) {
+      starts.emplace(first->point.index, std::pair{&history, &*first});
+    }
+  }
+  std::map<const backup::History*, Index> walked;
+  for (const auto& [index, start] : starts) {
+    const auto& [history, snapshot] = start;
+    if (is_done()) break;
+    if (walked.contains(history) && index <= walked[history]) continue;
+    if (known_ == 0 || index > reached_) {
+      if (!is_intact(*snapshot)) continue;
+      if (Status added = add_base(*snapshot); !added) return added;
+    }
+    const auto end = add_archive(*history, snapshot->point);
+    if (!end) return end.error();
+    walked[history] = *end;
+  }
+  return {};
+}
+
+// The plan for the newest state refuses histories that do not belong together, and names the files
+// that are left out.
+Status HistoryJoiner::add_directory(const ReaderOptions& options) {
+  const auto state = plan_state(options.argument, {.history = options.history, .ignores_gap = true},
+                                options.source, scan_.signal_catcher(), scan_.err());
+  if (!state) return state.error();
+  for (const std::string& warning : state->plan.warnings) scan_.warn(warning);
+  is_intact_[state->plan.base.path] = true;
+  return add_catalog(state->catalog, options.history);
+}
+
+Status HistoryJoiner::add_bucket(const ReaderOptions& options) {
+  const auto identities = pack::read_identities(options.source.identity_files);
+  if (!identities) return identities.error();
+  auto bucket = BucketBackups::open(options.argument);
+  if (!bucket) return bucket.error();
+  const std::function<bool()> is_cancelled = scan_.signal_catcher();
+  (void)is_cancelled();
+  const auto scratch = ScratchDirectory::create_in(options.source.scratch_directory());
+  if (!scratch) return scratch.error();
+  scan_.hide_progress();  // the download shows it
+  backup::Wanted end{.history = options.history};
+  if (query_.last != INT64_MAX) end.revision = Revision{query_.last};
+  if (query_.until != INT64_MAX)
+    want_time(std::chrono::system_clock::from_time_t(query_.until), end);
+  const auto take = [&](const backup::Catalog& catalog) -> Result<Index> {
+    if (const Status added = add_catalog(catalog, options.history); !added) return added.error();
+    return is_done() ? Index{UINT64_MAX} : reached_;
+  };
+  const auto warnings =
+      bucket->download_spans([this](const backup::Point& point) { return is_before(point); }, end,
+                             {*identities, scratch->path(), is_cancelled, scan_.err()}, take);
+  if (!warnings) return warnings.error();
+  for (const std::string& warning : *warnings) scan_.warn(warning);
+  return {};
+}
+
+Coverage HistoryJoiner::finish() {
+  std::erase_if(coverage_.gaps, [&](const PastGap& gap) { return gap.last <= query_.after; });
+  if (is_done()) return coverage_;
+  if (gap_) coverage_.gaps.push_back({known_, 0, gap_->why});
+  coverage_.last_revision = known_;
+  return coverage_;
+}
+
+}  // namespace quorate::ctl::offline

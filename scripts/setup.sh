@@ -376,19 +376,19 @@ unpack_packages() {
   ) >"$dir.log" 2>&1 || echo "apt gave none; ${dir#"$root"/}.log says why" >&2
 }
 
-# need_busybox: downloads the package for the compat image, and sets busybox_package. Installing it
-# would replace the system's own busybox. Each call takes the current version, or offline the last.
+# need_busybox: downloads the compat image's two packages to build/busybox. Installing them would
+# replace the system's own busybox. Each call takes the current version, or offline the last.
 need_busybox() {
-  local dir=$root/build/busybox
-  busybox_package=$dir/static.deb
+  local dir=$root/build/busybox download=(apt-get download -q busybox busybox-static)
+  has_apt || return 0
   mkdir -p "$dir"
   (
-    cd "$dir" && rm -f busybox-static_*.deb || exit 1
-    apt-get download -q busybox-static || { apt_get update && apt-get download -q busybox-static; }
-    mv busybox-static_*.deb "$busybox_package"
+    cd "$dir" && rm -f busybox*.deb || exit 1
+    "${download[@]}" || { apt_get update && "${download[@]}"; }
+    mv busybox-static_*.deb static.deb && mv busybox_*.deb dynamic.deb
   ) >"$dir.log" 2>&1 && return 0
-  echo "apt gave no busybox-static; build/busybox.log says why" >&2
-  [ -f "$busybox_package" ] && echo "taking the one from the last run" >&2
+  echo "apt gave no busybox; build/busybox.log says why" >&2
+  [ ! -f "$dir/dynamic.deb" ] || echo "taking the one from the last run" >&2
 }
 
 # need_kubelet: what a real node needs besides the virtual machine. Debian's container runtime goes

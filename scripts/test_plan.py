@@ -29,6 +29,7 @@ PROGRAMS = {
     "need_virtual_machine": ["power*", "*_in_vm"],
     "need_kubelet": ["kubelet"],
     "need_engines": ["engines"],
+    "need_busybox": ["compat_tools"],
 }
 
 

@@ -17,6 +17,13 @@ test(
   suite : 'slow',
   timeout : 300,
 )
+test(
+  'compat_tools',
+  python,
+  args : ['-B', files('compat_tools_test.py'), '--server', quorate] + with_ctl,
+  timeout : 300,
+  suite : ['slow', 'release'],
+)
 
 test(
   'chart',

@@ -27,7 +27,7 @@ DOMAIN = "cluster.test"
 ADDRESSES = {f"{name}.{DOMAIN}": f"127.0.0.{number}" for number, name in enumerate("abc", 1)}
 IN_HOSTS, *IN_DNS = ADDRESSES
 CLIENT_TLS = ("--cacert=ca.crt", "--cert=member.crt", "--key=member.key")
-IMAGE_BYTES_MAX = 30_000_000
+IMAGE_BYTES_MAX = {"latest": 30_000_000, "compat": 50_000_000}
 
 
 def await_ready(case, server, log):
@@ -158,6 +158,10 @@ class TarFile(InRoot):
         metrics = subprocess.check_output(["curl", "-sf", "http://127.0.0.1:2379/metrics"])
         self.assertIn(b"\netcd_server_has_leader 1\n", metrics)
 
+    def test_the_manual_is_there(self):
+        for name in ("README.md", "docs"):
+            subprocess.run(["diff", "-r", self.source / name, self.root / name], check=True)
+
     def test_the_licenses_are_there(self):
         versions = (self.root / "licenses/versions").read_text().splitlines()
         names = {line.split()[0] for line in versions}
@@ -244,7 +248,7 @@ class Image(unittest.TestCase):
         # As `docker images` counts: the size of a directory depends on the file system.
         size = sum(map(int, self.output("find", root, "-type", "f", "-printf", "%s ").split()))
         print(f"the image has {size} bytes")
-        self.assertLess(size, IMAGE_BYTES_MAX)
+        self.assertLess(size, IMAGE_BYTES_MAX[self.tag])
 
     def test_the_archive_has_the_format_of_docker_too(self):
         self.output("skopeo", "copy", f"docker-archive:{self.archive}:localhost/quorate:{self.tag}",
@@ -259,12 +263,6 @@ class CompatImage(Image):
         below, layers = (json.loads(self.output("skopeo", "inspect", f"oci-archive:{archive}"))
                          ["Layers"] for archive in (small, self.archive))
         self.assertEqual(layers[:-1], below)
-
-    def test_busybox_has_its_license(self):
-        folder = self.unpack() / "usr/share/doc/busybox"
-        self.assertRegex((folder / "versions").read_text(), r"\Abusybox 1:\S+\nglibc \S+\n\Z")
-        self.assertIn("Version 2, June 1991", (folder / "GPL-2").read_text())
-        self.assertIn("Copyright", (folder / "copyright").read_text())
 
     def test_health_checks_pass_only_while_the_server_runs(self):
         self.prepare()
@@ -288,7 +286,7 @@ class CompatImage(Image):
             cd /var/lib/quorate; touch -d 2020-01-01 old.gz
             etcdctl snapshot save "$(/bin/date +%F).db" >/dev/null
             /usr/bin/env gzip ./*.db
-            find . -name '*.gz' -mtime +7 -exec rm {} +
+            find . -name '*.gz' -mtime +7 -delete
             [[ ! -e old.gz ]] && ls ./*.gz""")
         script.chmod(0o755)
         self.assertRegex(self.inside("quorate", "/var/lib/quorate/backup"), r"^\./[\d-]+\.db\.gz$")

@@ -7,7 +7,7 @@
 #include "common/crc32c.h"
 #include "common/result.h"
 #include "ctl/offline/commands.h"
-#include "ctl/offline/read/snapshot_rows.h"
+#include "ctl/offline/snapshot_rows.h"
 #include "ctl/offline/snapshot_source.h"
 #include "ctl/shell/invocation.h"
 #include "ctl/v3/output/printer.h"

@@ -11,7 +11,7 @@
 #include "common/boltfile/file.h"
 #include "common/crc32c.h"
 #include "common/text/go_text.h"
-#include "ctl/offline/read/snapshot_rows.h"
+#include "ctl/offline/snapshot_rows.h"
 
 namespace quorate::ctl::offline {
 namespace {

@@ -13,7 +13,7 @@
 #include "common/text/go_text.h"
 #include "ctl/offline/bucket_backups.h"
 #include "ctl/offline/read/history_joiner.h"
-#include "ctl/offline/read/snapshot_rows.h"
+#include "ctl/offline/snapshot_rows.h"
 #include "ctl/offline/wanted_state.h"
 #include "proto/lease.pb.h"
 #include "server/backup/restore/archived_changes.h"

@@ -5,7 +5,7 @@
 
 #include "common/fs/posix_disk.h"
 #include "ctl/offline/bucket_backups.h"
-#include "ctl/offline/read/snapshot_rows.h"
+#include "ctl/offline/snapshot_rows.h"
 #include "ctl/offline/wanted_state.h"
 
 namespace quorate::ctl::offline {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <ostream>
 
-#include "ctl/offline/read/snapshot_rows.h"
+#include "ctl/offline/snapshot_rows.h"
 
 namespace quorate::ctl::offline {
 

@@ -17,7 +17,9 @@ class BucketTest(PastCases, BucketCase):
         self.assertEqual(os.listdir(self.path("tmp")), [])
 
     def test_a_question_downloads_only_its_span(self):
-        member = self.single(*self.flags)
+        member = self.single()
+        member.stop()
+        member.start(*self.flags)
         self.await_backup(1)
         self.await_backup(member.put("k", "early"))
         member.stop()

@@ -1,4 +1,4 @@
-#include "ctl/offline/read/snapshot_rows.h"
+#include "ctl/offline/snapshot_rows.h"
 
 #include <algorithm>
 

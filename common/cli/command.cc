@@ -24,6 +24,14 @@ std::string invalid_value(Syntax syntax, const Flag& flag, const Marked& use, co
                      go_quoted(use.value), flag.is_bool() ? "" : "flag ", use.name, error.message);
 }
 
+// CLI11's own look-up copies the name for each comparison, and a command makes hundreds.
+bool has_form(const Flag& flag, std::string_view form) {
+  if (!form.starts_with("--"))
+    return form.size() == 2 && form[0] == '-' && form.substr(1) == flag.alias;
+  form.remove_prefix(2);
+  return form == flag.name || (form.size() > 1 && form == flag.alias);
+}
+
 }  // namespace
 
 struct Command::App : CLI::App {
@@ -142,8 +150,10 @@ std::vector<Flag> Command::all_flags() const {
 }
 
 std::optional<Flag> Command::find_flag(const std::string& form) const {
-  const CLI::Option* option = app_->with_options().get_option_no_throw(form);
-  if (std::ranges::count(app_->options, option) > 0) return app_->flag_of(*option);
+  for (std::size_t i = 0; const Flag& flag : app_->flags) {
+    if (has_form(flag, form)) return app_->flag_of(*app_->with_options().options[i]);
+    ++i;
+  }
   return app_->get_fallthrough() && parent() != nullptr ? parent()->find_flag(form) : std::nullopt;
 }
 

@@ -37,9 +37,11 @@ void set_or_warn(const Flag& flag, const std::string& variable, std::ostream& er
 
 void apply_defaults(const std::vector<Flag>& flags, const std::vector<std::string>& variables,
                     std::ostream& err) {
+  const auto is_default = [](const std::string& text) { return text.starts_with(kDefaultPrefix); };
+  if (std::ranges::none_of(variables, is_default)) return;
   const auto find_set = [&](const std::string& name) {
-    return std::ranges::find_if(variables, [&](const std::string& variable) {
-      return variable.starts_with(name + '=') && !variable_value(variable).empty();
+    return std::ranges::find_if(variables, [start = name + '='](const std::string& variable) {
+      return variable.starts_with(start) && !variable_value(variable).empty();
     });
   };
   for (const Flag& flag : flags) {

@@ -35,8 +35,10 @@ class Families {
   void gauge(const char* name, const char* help, double value) {
     add(MetricType::gauge, name, help, {.value = value});
   }
-  void counter(const char* name, const char* help, double value) {
-    add(MetricType::counter, name, help, {.value = value});
+  // Without a value, a scrape omits the family.
+  void counter(const char* name, const char* help, std::optional<double> value) {
+    all_.push_back({name, help, MetricType::counter});
+    if (value) all_.back().series.push_back({.value = *value});
   }
   [[nodiscard]] std::vector<Reading> take() { return std::move(all_); }
 
@@ -103,12 +105,12 @@ void add_stat(Families& families, const ProcessStat& stat, double boot) {
 
 void add_network(Families& families) {
   const auto bytes = parse_netstat(contents("/proc/self/net/netstat"));
-  if (!bytes) return;
   families.counter("process_network_receive_bytes_total",
                    "Number of bytes received by the process over the network.",
-                   number(bytes->received));
+                   bytes ? std::optional{number(bytes->received)} : std::nullopt);
   families.counter("process_network_transmit_bytes_total",
-                   "Number of bytes sent by the process over the network.", number(bytes->sent));
+                   "Number of bytes sent by the process over the network.",
+                   bytes ? std::optional{number(bytes->sent)} : std::nullopt);
 }
 
 void add_memory(Families& families) {

@@ -33,20 +33,16 @@ Series value_of(const Histogram& histogram) {
   return series;
 }
 
-MetricType type_of(const Counter&) {
-  return MetricType::counter;
-}
-MetricType type_of(const Gauge&) {
-  return MetricType::gauge;
-}
-MetricType type_of(const Histogram&) {
-  return MetricType::histogram;
+template <class Kind>
+constexpr MetricType type_of() {
+  if (std::is_same_v<Kind, Counter>) return MetricType::counter;
+  return std::is_same_v<Kind, Gauge> ? MetricType::gauge : MetricType::histogram;
 }
 
 template <class Kind>
 auto filler(const Kind& cell) {
   return [&cell](Reading& family) {
-    family.type = type_of(cell);
+    family.type = type_of<Kind>();
     family.series.push_back(value_of(cell));
   };
 }
@@ -54,8 +50,9 @@ auto filler(const Kind& cell) {
 template <class Kind>
 auto filler(const Family<Kind>& cells) {
   return [&cells](Reading& family) {
+    family.type = type_of<Kind>();
+    family.label_names = cells.labels();
     cells.for_each([&](const std::vector<std::string>& values, const Kind& cell) {
-      family.type = type_of(cell);
       Series series = value_of(cell);
       for (std::size_t i = 0; i < values.size(); ++i) {
         series.labels.emplace_back(cells.labels()[i], values[i]);
@@ -116,7 +113,7 @@ std::vector<Reading> Registry::collect() const {
     family.name = name;
     family.help = entry.help;
     entry.fill(family);
-    if (!family.series.empty()) families.push_back(std::move(family));
+    families.push_back(std::move(family));
   }
   for (const Collector& collector : collectors_) {
     auto more = collector();
@@ -129,7 +126,9 @@ std::vector<Reading> Registry::collect() const {
 
 std::string Registry::scrape() {
   scrapes_in_flight_.add(1);
-  std::string page = exposition(collect());
+  std::vector<Reading> families = collect();
+  std::erase_if(families, [](const Reading& family) { return family.series.empty(); });
+  std::string page = exposition(std::move(families));
   scrapes_in_flight_.add(-1);
   scrapes_.with({"200"}).add();
   return page;

@@ -36,6 +36,8 @@ class Registry {
 
   // The text of all families that have a cell, by name. Counts the scrape, as Go's handler does.
   [[nodiscard]] std::string scrape();
+  // All families by name, including those that have no cell yet.
+  [[nodiscard]] std::vector<Reading> collect() const;
 
  private:
   struct Entry {
@@ -43,7 +45,6 @@ class Registry {
     std::function<void(Reading&)> fill;
   };
   void add(std::string_view name, std::string_view help, std::function<void(Reading&)> fill);
-  [[nodiscard]] std::vector<Reading> collect() const;
 
   std::map<std::string, Entry, std::less<>> entries_;
   std::vector<Collector> collectors_;

@@ -39,7 +39,8 @@ Server::Server(Registry& r)
       client_memory_bytes{r, "quorate_client_memory_bytes",
                           "The memory that this member holds for its clients."},
       connections_shed{r, "quorate_client_connections_shed_total",
-                       "The number of client connections closed to free memory."},
+                       "The number of client connections that were closed, or lost stalled "
+                       "streams, to free memory."},
       leader_changes_seen{r, "etcd_server_leader_changes_seen_total",
                           "The number of leader changes seen."},
       heartbeat_send_failures{r, "etcd_server_heartbeat_send_failures_total",
@@ -110,6 +111,19 @@ Server::Server(Registry& r)
                    "etcd_server_healthchecks_total",
                    "The total number of each kind of healthcheck.",
                    {"type", "name", "status"}},
+      connections_shed_lately{
+          r, "quorate_client_connections_shed_lately",
+          "Client connections shed to free memory; 0 again after ten minutes without any."},
+      root_password_unused{
+          r, "quorate_root_password_unused",
+          "1 if a container has ETCD_ROOT_PASSWORD while authentication is disabled, 0 otherwise."},
+      audit_lines_lost{
+          r, "quorate_audit_lines_lost_total",
+          "Total number of audit log lines dropped because the output was full or slow."},
+      certificate_expiry{r,
+                         "quorate_certificate_expiry_timestamp_seconds",
+                         "Earliest expiry time of the certificates in a file, in Unix seconds.",
+                         {"file", "purpose"}},
       version{r,
               "etcd_server_version",
               "Which version is running. 1 for 'server_version' label with current version.",

@@ -54,6 +54,12 @@ struct Server {
   Family<Gauge> healthcheck;     // type, name
   Family<Counter> healthchecks;  // .._total: type, name, status
 
+  // ---- Updated by the main thread (wiring).
+  Gauge connections_shed_lately;     // quorate_client_connections_shed_lately
+  Gauge root_password_unused;        // quorate_root_password_unused
+  Counter audit_lines_lost;          // quorate_audit_lines_lost_total
+  Family<Gauge> certificate_expiry;  // quorate_certificate_expiry_timestamp_seconds: file, purpose
+
   // ---- Set by the main thread. The value is 1; the label has the information.
   Family<Gauge> version;          // server_version
   Family<Gauge> go_version;       // server_go_version

@@ -36,8 +36,9 @@ Disk::Disk(Registry& r)
                       "not."},
       wal_wait{r, "quorate_disk_wal_wait_seconds",
                "How long WAL writes have been pending without one completing."},
-      available_bytes{r, "quorate_disk_available_bytes",
-                      "Free space for data on the fullest disk of the data directory."},
+      available_bytes{
+          r, "quorate_disk_available_bytes",
+          "Free space on the fullest data disk and inside its table.db, minus the reserve."},
       data_directory_moved{r, "quorate_data_directory_moved",
                            "1 if the data directory was moved or mounted over, 0 otherwise."} {
   available_bytes.set(std::numeric_limits<double>::quiet_NaN());  // until it is measured
@@ -61,24 +62,30 @@ Snap::Snap(Registry& r)
 Backup::Backup(Registry& r)
     : interval{r, "quorate_backup_interval_seconds",
                "Interval between backups to --backup-dir. 0 without --backup-dir."},
-      last_success{r, "quorate_backup_last_success_timestamp_seconds",
-                   "Time of the latest backup to --backup-dir, in Unix seconds."},
+      last_success{
+          r, "quorate_backup_last_success_timestamp_seconds",
+          "Time of the latest backup to --backup-dir, in Unix seconds. 0 if there is none."},
       failures{r, "quorate_backup_failures_total",
                "Total number of backups for --backup-dir or --backup-url that failed."},
       archive_age{r, "quorate_backup_archive_age_seconds",
-                  "Age of the newest state that --backup-continuous has made restorable."},
-      archive_gaps{r, "quorate_backup_archive_gaps_total",
-                   "Total number of gaps in the archive of --backup-continuous."},
+                  "Age of the newest state that --backup-continuous has made restorable. It grows "
+                  "while there is no leader. If the backup directory changes, it is +Inf until the "
+                  "next snapshot."},
+      archive_gaps{
+          r, "quorate_backup_archive_gaps_total",
+          "Total number of gaps in the archive of --backup-continuous, on disk or in the bucket."},
       bucket_age{r, "quorate_backup_bucket_age_seconds",
-                 "Age of the newest state that can be restored from --backup-url."},
+                 "Age of the newest state that can be restored from --backup-url. 0 if the bucket "
+                 "is up to date, +Inf if the age is unknown."},
       bucket_interval{r, "quorate_backup_bucket_interval_seconds",
                       "Interval between snapshots for --backup-url. 0 if changes are uploaded "
                       "continuously, or not at all."},
       encryption_dropped{r, "quorate_backup_encryption_dropped",
                          "1 if uploads are not encrypted, although --backup-url holds encrypted "
                          "backups, 0 otherwise."},
-      spool_bytes{r, "quorate_backup_spool_bytes",
-                  "Size of the changes that this member has spooled for --backup-url."} {}
+      spool_bytes{
+          r, "quorate_backup_spool_bytes",
+          "Size of the changes that this member keeps until they are uploaded to --backup-url."} {}
 
 Mvcc::Mvcc(Registry& r)
     : put{r, "etcd_mvcc_put_total", "Total number of puts seen by this member."},

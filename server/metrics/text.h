@@ -29,6 +29,7 @@ struct Reading {
   std::string help;
   MetricType type = MetricType::gauge;
   std::vector<Series> series{};
+  std::vector<std::string> label_names{};  // of a Family, which may have no series yet
 };
 
 // Readings in the order given; within each, labels by name and series by label values.

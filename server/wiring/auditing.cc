@@ -7,9 +7,7 @@
 namespace quorate {
 
 Auditing::Auditing(Runtime& runtime)
-    : runtime_{runtime},
-      lost_lines_{runtime.metrics.registry, "quorate_audit_lines_lost_total",
-                  "Total number of audit log lines dropped because the output was full or slow."} {
+    : runtime_{runtime}, lost_lines_{runtime.metrics.server.audit_lines_lost} {
   const config::Config& config = runtime.config;
   if (config.log.audit_output.empty()) return;
   auto opened = audit::AuditLog::open(

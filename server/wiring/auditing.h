@@ -34,7 +34,7 @@ class Auditing {
 
  private:
   Runtime& runtime_;
-  metrics::Counter lost_lines_;
+  metrics::Counter& lost_lines_;
   std::unique_ptr<audit::AuditLog> log_;
   std::optional<audit::OwnChanges> own_changes_;
   std::optional<Clock::Steady> warned_at_;

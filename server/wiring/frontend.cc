@@ -195,7 +195,7 @@ v3::HandlerSources Frontend::handler_sources(backend::Backend& backend, Cluster&
     auditing_.count_lost_lines();
     const bool is_open = services_.phase != v3::Phase::starting && !replica_.access().is_on();
     const bool has_variable = !runtime_.config.auth.root_password_variable.empty();
-    root_password_unused_.set(is_open && has_variable ? 1 : 0);
+    runtime_.metrics.server.root_password_unused.set(is_open && has_variable ? 1 : 0);
     metrics.server.unhealthy_voters.set(static_cast<double>(v3::unhealthy_voters(services_)));
     const net::Account& account = *response_budget_.account();
     metrics::Counter& shed = metrics.server.connections_shed;

@@ -78,15 +78,10 @@ class Frontend {
   std::unique_ptr<auth::PasswordChecker> passwords_;  // until close()
   http::ResponseBudget response_budget_;
   net::Account::Closed logged_closed_;
-  metrics::Gauge shed_lately_{
-      runtime_.metrics.registry, "quorate_client_connections_shed_lately",
-      "Client connections shed to free memory; 0 again after ten minutes without any."};
+  metrics::Gauge& shed_lately_ = runtime_.metrics.server.connections_shed_lately;
   net::Timer shed_expiry_;
   net::Timer log_silence_;  // armed after a line about closed connections
   net::Timer heap_rest_;    // armed after a measurement
-  metrics::Gauge root_password_unused_{
-      runtime_.metrics.registry, "quorate_root_password_unused",
-      "1 if the image has ETCD_ROOT_PASSWORD while authentication is disabled, 0 otherwise."};
   Inspector inspector_;
   std::string logged_hold_;  // the last reason to hold a rollout
   v3::Services services_;

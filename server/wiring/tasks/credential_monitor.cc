@@ -28,10 +28,7 @@ CredentialMonitor::CredentialMonitor(Runtime& runtime, const Listeners& listener
     : runtime_{runtime},
       listeners_{listeners},
       certificates_{certificate_files(runtime.config, listeners)},
-      ends_{runtime.metrics.registry,
-            "quorate_certificate_expiry_timestamp_seconds",
-            "Earliest expiry time of the certificates in a file, in Unix seconds.",
-            {"file", "purpose"}} {
+      ends_{runtime.metrics.server.certificate_expiry} {
   if (auto options = auth::parse_token_options(runtime.config.auth.token)) {
     // A pipe gives its key only once.
     const auto is_rereadable = [](const std::string& path) {

@@ -21,7 +21,7 @@ namespace quorate {
 // Thread: main for the public methods. Everything else belongs to the worker.
 class CredentialMonitor {
  public:
-  // The arguments must outlive this monitor, and the monitor the last scrape of the metrics.
+  // The arguments must outlive this monitor.
   CredentialMonitor(Runtime& runtime, const Listeners& listeners);
 
   void tick();  // about once a second
@@ -49,7 +49,7 @@ class CredentialMonitor {
   const Listeners& listeners_;
   std::vector<CertificateFile> certificates_;
   std::optional<net::RenewableCertificate> dials_with_;  // --peer-client-cert-file
-  metrics::Family<metrics::Gauge> ends_;
+  metrics::Family<metrics::Gauge>& ends_;
   std::map<std::string, std::string> errors_;  // by purpose
   struct Warning {
     std::int64_t not_after = 0;

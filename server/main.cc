@@ -120,8 +120,8 @@ int serve_as_gateway(const quorate::config::GatewayConfig& settings, const quora
 }
 
 int report(const quorate::config::ConfigError& error) {
+  std::fputs(error.err.c_str(), stderr);  // first, because it has the usage of --help
   std::fputs(error.out.c_str(), stdout);
-  std::fputs(error.err.c_str(), stderr);
   if (!error.is_reported()) quorate::print_reason(error.what());
   return error.exit_code;
 }

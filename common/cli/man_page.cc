@@ -74,11 +74,14 @@ void ManPage::subsection(std::string_view title) {
 void ManPage::paragraph(std::string_view text) {
   text_ += ".PP\n";
   while (!text.empty()) {
-    const auto end = text.find("\n\n");
-    text_ += escaped(text.substr(0, end)) + '\n';
-    if (end == std::string_view::npos) return;
-    text_ += ".PP\n";
-    text.remove_prefix(end + 2);
+    std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    if (line.starts_with("- ")) {
+      text_ += ".IP \\(bu 2\n";
+      line.remove_prefix(2);
+    }
+    while (line.starts_with(' ')) line.remove_prefix(1);  // troff would break the line there
+    text_ += line.empty() ? ".PP\n" : escaped(line) + '\n';
   }
 }
 

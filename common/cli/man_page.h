@@ -1,4 +1,5 @@
-// Writes a manual page in the language of man(7).
+// Writes a manual page in the language of man(7). docs/reference/ is converted from these pages,
+// so tests/project/reference/man_to_markdown.py must know each macro and escape.
 #pragma once
 
 #include <string>
@@ -14,7 +15,8 @@ class ManPage {
 
   void section(std::string_view title);
   void subsection(std::string_view title);
-  // Filled to the width of the terminal. An empty line begins the next paragraph.
+  // Filled to the width of the terminal. An empty line begins the next paragraph, and "- " at the
+  // start of a line begins an item of a list.
   void paragraph(std::string_view text);
   void literal(std::string_view lines);  // as they stand
   // `term` in bold and `rest` behind it; the text below, indented.

@@ -179,8 +179,8 @@ std::unique_ptr<Command> make_context() {
       .summary = "Save connection flags under a name",
       .description =
           "A context is a named set of connection flags. --context NAME or QUORATECTL_CONTEXT\n"
-          "selects one, also for v2; otherwise none applies. A flag overrides its setting. The\n"
-          "context kubeadm is built in, with that installer's certificates.\n\n"
+          "selects a context, for v3 or v2. There is no default context. A flag overrides the\n"
+          "context's setting. The built-in context `kubeadm` uses kubeadm's certificates.\n\n"
           "You may edit the file contexts.ini in $XDG_CONFIG_HOME/quorate, or by default in\n"
           "~/.config/quorate. It has a [NAME] line for each context, then lines such as\n"
           "`user = ann`.",

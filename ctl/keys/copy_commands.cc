@@ -395,8 +395,9 @@ std::unique_ptr<Command> make_mv() {
             .summary = "Rename a key or a prefix",
             .description =
                 "Moves the keys with their leases. If a destination exists, nothing is moved "
-                "without --overwrite.\nA move that fits one transaction is atomic. A larger one "
-                "goes in steps, loses no concurrent write,\nand can be run again after an "
+                "without --overwrite.\nA move that fits one transaction is atomic. A larger move "
+                "takes several transactions, loses no\n"
+                "concurrent write, and can be run again after an "
                 "interruption.",
             .examples = "  quoratectl mv app/prot app/port\n"
                         "  quoratectl mv --prefix app/ shop/ --dry-run\n"

@@ -236,7 +236,8 @@ class Del final : public v3::ClientCommand {
                  "including [range_end]. Prints the number\n"
                  "of deleted keys. With --pattern, more than 128 keys are deleted in several "
                  "transactions.\n"
-                 "After several keys, a terminal gets an `undo` line that restores them.\n\n"
+                 "On a terminal, deleting several keys also prints an `undo` command that restores "
+                 "them.\n\n"
                  "If a condition (--if-...) does not hold, deletes nothing and exits with 9.",
              .examples = "  quoratectl del foo\n"
                          "  quoratectl del --prefix app/\n"

@@ -82,10 +82,10 @@ class Put final : public v3::ClientCommand {
              .summary = "Set the value of a key",
              .description =
                  "Sets the value of a key.\n\n"
-                 "Without <value>, --file and --ignore-value, all of standard input becomes the "
-                 "value, unchanged.\n"
+                 "Standard input becomes the value, unchanged, unless <value>, --file or "
+                 "--ignore-value is given.\n"
                  "Put '--' before a value that begins with '-', or it is parsed as a flag.\n"
-                 "Empty input is an error; --file - accepts it.\n\n"
+                 "Empty standard input is an error, except with `--file -`.\n\n"
                  "If a condition (--if-...) does not hold, writes nothing and exits with 9.",
              .examples = "  quoratectl put foo bar\n"
                          "  quoratectl put config < config.yaml\n"

@@ -5,8 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "common/cli/man_page.h"
-
 namespace quorate::ctl {
 namespace {
 
@@ -33,8 +31,9 @@ std::string children_block(const cli::Command& command, std::string_view group) 
 }
 
 std::string flag_usage(const Flag& flag) {
-  const std::string letter = flag.alias.empty() ? "" : '-' + flag.alias + ", ";
-  return letter + "--" + flag.name + (flag.is_bool() ? "" : ' ' + flag.type);
+  const auto form = [](const std::string& name) { return (name.size() == 1 ? "-" : "--") + name; };
+  const std::string alias = flag.alias.empty() ? "" : form(flag.alias) + ", ";
+  return alias + form(flag.name) + (flag.is_bool() ? "" : ' ' + flag.type);
 }
 
 std::string explanation(const Flag& flag) {
@@ -57,11 +56,6 @@ std::string usage_line(const cli::Command& command) {
   return command.parent()->path() + ' ' + command.about().use + " [flags]\n";
 }
 
-const std::string& description(const cli::Command& command) {
-  const About& about = command.about();
-  return about.description.empty() ? about.summary : about.description;
-}
-
 // Help texts say "quoratectl". Replaces that with the name that the program was called by.
 std::string with_name(std::string text, std::string_view program) {
   static constexpr std::string_view kUsualName = "quoratectl";
@@ -72,21 +66,46 @@ std::string with_name(std::string text, std::string_view program) {
   return text;
 }
 
+// The first paragraph of a command's description introduces it. The other paragraphs follow the
+// flags, so that rare rules do not push the usage off the screen.
+struct Description {
+  std::string introduction;
+  std::string details;
+};
+
+Description description(cli::Command& command) {
+  const About& about = command.about();
+  const std::string text = with_name(about.description.empty() ? about.summary : about.description,
+                                     command.root().name());
+  const auto end = text.find("\n\n");
+  return {text.substr(0, end), end == std::string::npos ? "" : text.substr(end + 2)};
+}
+
 void add_flags(ManPage& page, const cli::Command& command) {
   std::vector<Flag> flags = command.own_flags();
   std::ranges::sort(flags, {}, &Flag::name);
   for (const Flag& flag : flags) page.item(flag_usage(flag), "", explanation(flag));
 }
 
-// A subsection for the command, and for each command below it.
-void add_command(ManPage& page, cli::Command& command) {
-  page.subsection(command.path());
-  if (command.children().empty()) page.literal(usage_line(command));
-  page.paragraph(description(command));
-  add_flags(page, command);
-  const std::string& examples = command.about().examples;
-  if (!examples.empty()) page.literal(with_name(examples, command.root().name()));
-  for (cli::Command* child : children_in(command, Group::none)) add_command(page, *child);
+// Lists the commands, and gives a subsection to each of them and to each command below them.
+// `before` has the words that precede their names.
+void add_commands(ManPage& page, const std::string& before,
+                  const std::vector<cli::Command*>& commands) {
+  for (const cli::Command* command : commands) {
+    page.item(before + ' ' + command->name(), "", command->about().summary);
+  }
+  for (cli::Command* command : commands) {
+    const About& about = command->about();
+    const std::string path = before + ' ' + command->name();
+    const auto [introduction, details] = description(*command);
+    page.subsection(path);
+    if (command->children().empty()) page.literal(before + ' ' + about.use);
+    page.paragraph(introduction);
+    if (!about.examples.empty()) page.literal(with_name(about.examples, command->root().name()));
+    add_flags(page, *command);
+    if (!details.empty()) page.paragraph(details);
+    add_commands(page, path, children_in(*command, Group::none));
+  }
 }
 
 }  // namespace
@@ -125,31 +144,21 @@ std::string usage(cli::Command& command) {
 }
 
 std::string help_page(cli::Command& command) {
-  const std::string_view program = command.root().name();
-  return with_name(description(command), program) + "\n\n" + usage(command) + "\nUse \"" +
-         std::string{program} +
+  const auto [introduction, details] = description(command);
+  return introduction + "\n\n" + usage(command) +
+         (details.empty() ? "" : "\nDetails:\n" + details + '\n') + "\nUse \"" +
+         command.root().name() +
          " options\" for a list of global command-line options (applies to all commands).\n";
 }
 
-std::string manual_page(cli::Command& root) {
-  ManPage page{root.name(), root.about().summary};
-  page.section("Synopsis");
-  page.literal(root.name() + " [command] [flags]");
-  page.section("Flags of every command");
-  // etcdutl reads no variables.
-  if (std::ranges::count(root.own_flags(), "endpoints", &Flag::name) > 0) {
-    page.paragraph(
-        "Each can also be given as an environment variable: --endpoints as ETCDCTL_ENDPOINTS.");
-  }
+void add_to_manual(ManPage& page, const cli::Command& root, const std::string& program) {
   add_flags(page, root);
+  add_commands(page, program, children_in(root, Group::none));
   for (const char* heading : kHeadings) {
     const std::vector<cli::Command*> commands = children_in(root, heading);
     if (!commands.empty()) page.section(heading);
-    for (cli::Command* command : commands) add_command(page, *command);
+    add_commands(page, program, commands);
   }
-  page.section("See also");
-  page.paragraph("quorate(1)");
-  return page.text();
 }
 
 }  // namespace quorate::ctl

@@ -98,8 +98,9 @@ std::unique_ptr<Command> make_options() {
   const About about{.use = "options",
                     .summary = "Show the flags every command takes",
                     .description =
-                        "Shows the flags that every command takes. Each has an environment "
-                        "variable too: ETCDCTL_ENDPOINTS for\n--endpoints, and so on.",
+                        "Shows the flags that every command takes. Except in etcdutl, each has an "
+                        "environment variable\n"
+                        "too, such as ETCDCTL_ENDPOINTS for --endpoints.",
                     .group = Group::utility};
   return std::make_unique<TextCommand>(about, [](const cli::Command& root) {
     return "The following options can be passed to any command:\n\n" + flag_table(root.own_flags());

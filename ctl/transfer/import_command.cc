@@ -237,28 +237,35 @@ constexpr const char* kImportDescription =
 Also reads the output of `consul kv export` and of `get -w json`, and files compressed with
 gzip or zstd. Without a file, or with the name -, reads standard input.
 
-Checks the whole file before it writes anything. Skips keys that are equal already, so it can be
-run again, and deletes no key. A key with a ttl gets a new lease; equal TTLs may share one. A key
-is equal if its value is, and it has a lease exactly when its record has a ttl.
+The whole file is checked before anything is written, and no key is deleted. A key is skipped if
+its value is unchanged, and it would neither gain nor lose a lease. So you can repeat an import.
+A key with a TTL is attached to a new lease. Keys with equal TTLs may share a lease.
 
-Rejects duplicate or empty keys, unknown fields, null in a record, nested values without
---flatten, mixed record formats, and values above the server's --max-request-bytes. Reports up to
-20 different errors, but stops at a syntax error.
+These are errors: duplicate or empty keys, unknown fields, null in a record, nested values without
+--flatten, mixed record formats, and values larger than the server's --max-request-bytes. Up to
+20 different errors are reported, but a syntax error ends the check.
 
-Maps: comments, also in JSON, and YAML's !!binary, aliases and merge keys are accepted. A null
-becomes an empty value, with a warning; {} and [] create no key. Later YAML documents replace
-earlier values and lists, with a warning. Several Kubernetes objects or Spring profiles (also
-after #--- in .properties) need a file each. Tags such as !Ref are rejected, but one on a whole
-document is ignored, and so is !ruby/... on a map or list. A map of up to 16 names is a record if
-one of them is key or key_base64.
+In JSON and YAML maps:
+- Comments are accepted, even in JSON. So are YAML's !!binary, aliases and merge keys.
+- A null becomes an empty value, with a warning. {} and [] create no key.
+- A later YAML document replaces the values and lists of earlier documents, with a warning.
+- Each Kubernetes object or Spring profile needs a file of its own. This includes the profiles
+  that #--- separates in a .properties file.
+- Tags such as !Ref are rejected. A tag on a whole document is ignored, and so is !ruby/... on a
+  map or list.
+- A map with at most 16 fields is read as one record if it has the field `key` or `key_base64`.
 
-.env: double quotes take \n \r \t \" \$ and \\. `export A=1 B=2` sets two keys. Otherwise a value
-without quotes takes the rest of its line, with a warning if a shell would differ, as in A=~/x.
-In .env and .properties, the last of duplicate names wins, with a warning.
+In .env files:
+- Within double quotes, the escapes are `\n \r \t \" \$ \\`.
+- `export A=1 B=2` sets two keys. On other lines, an unquoted value extends to the end of the
+  line. A warning is printed if a shell would read the value differently, as in `A=~/x`.
+- If a name is repeated, its last value wins, with a warning. The same holds for .properties files.
 
-Consul's folders become empty keys, and its flags are dropped. Output of `get --keys-only` is
-rejected, and one that --limit has truncated gets a warning. A record with only key and value is
-never decoded; import warns if all such values look like base64.)";
+In the output of other commands:
+- Consul's folders become keys with empty values, and Consul's flags are dropped.
+- The output of `get --keys-only` is rejected. Output that --limit has truncated causes a warning.
+- A record with only the fields `key` and `value` is never decoded from base64. A warning is
+  printed if the values of all such records look like base64.)";
 
 class Import final : public v3::ClientCommand {
  public:
@@ -276,13 +283,15 @@ class Import final : public v3::ClientCommand {
                  "  consul kv export | quoratectl import",
              .group = Group::key_value}} {
     flags().add("format", format_,
-                "ndjson, json, yaml, properties, env; etcd or kv for a bare list of records "
-                "(default: by the name or the content)");
+                "ndjson, json, yaml, properties or env; for a bare list of records, etcd or kv "
+                "(default: inferred from the file's name or content)");
     flags().add("prefix", options_.prefix, "put this text before each key, such as shop/");
     flags().add("dry-run", is_dry_run_, "check the file and count the changes, but make none");
-    flags().add("flatten", options_.flattens, "give each value in nested maps and lists a key");
-    flags().add("skip-leased", options_.skips_leased, "skip the keys with a ttl or a lease");
-    flags().add("ignore-leases", options_.ignores_leases, "store such keys without a lease");
+    flags().add("flatten", options_.flattens,
+                "store each value of nested maps and lists under its own key");
+    flags().add("skip-leased", options_.skips_leased, "skip the keys that have a TTL or a lease");
+    flags().add("ignore-leases", options_.ignores_leases,
+                "store keys that have a TTL or a lease as permanent keys");
   }
 
   Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override;

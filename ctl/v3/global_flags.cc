@@ -33,7 +33,7 @@ void GlobalFlags::declare(FlagSet& flags) {
   flags.add("cacert", cacert, "CA file (PEM) for verifying servers, instead of the system's CAs");
   flags.add("auth-jwt-token", auth_jwt_token, "JWT to authenticate with, instead of --user");
   flags.add("user", user, "user to log in as, name[:password]; asks for a missing password");
-  flags.add("password", password, "password of --user; all of --user is then the user name");
+  flags.add("password", password, "password of --user; a colon in --user is then part of the name");
   flags.add("discovery-srv,d", discovery_srv,
             "domain whose SRV records list the cluster's endpoints");
   flags.add("discovery-srv-name", discovery_srv_name, "suffix of the service's name in DNS");

@@ -43,7 +43,7 @@ class Tree:
 
     def manual(self) -> list[str]:
         """The pages for users, as paths from the top."""
-        pages = sorted((self.source / "docs").rglob("*.md"))
+        pages = sorted((self.source / "docs").glob("*.md"))  # reference/ only repeats the help
         return ["README.md", *(str(page.relative_to(self.source)) for page in pages
                                if page.name not in DEVELOPER_PAGES)]
 

@@ -138,7 +138,7 @@ class TopCommand final : public v3::ClientCommand {
              .description =
                  "Shows the requests that the endpoints serve, their latency, and the busiest\n"
                  "prefixes and clients. On a terminal it redraws the screen until you press q.\n"
-                 "Into a pipe it prints one sample after the other.",
+                 "If the output is a pipe, it prints one sample after another.",
              .examples = "  quoratectl top\n"
                          "  quoratectl top --cluster --interval=5s\n"
                          "  quoratectl top -n 1 -w json",

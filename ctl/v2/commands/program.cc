@@ -166,6 +166,9 @@ Command root_command(const std::string& program) {
 }  // namespace
 
 Outcome<bool> selects_v2(const cli::Words& words, const cli::Command& v3_root, std::ostream& err) {
+  // Most lines begin with a v3 command, and need not pay for building v2's tree.
+  const bool has_global_flag = !words.empty() && words[0].starts_with('-');
+  if (!has_global_flag && std::ranges::count(words, "cluster-health") == 0) return false;
   ParsedCommand root{root_command("v2")};
   const auto [command, rest, parsed] = read_line(root, words);
   // v2 would drop words of v3's `get a --prefix`, and of `-v set k v`.
@@ -194,9 +197,12 @@ Outcome<bool> selects_v2(const cli::Words& words, const cli::Command& v3_root, s
   return otherwise;
 }
 
+std::unique_ptr<cli::Command> make_tree() {
+  return std::make_unique<ParsedCommand>(root_command("v2"));
+}
+
 bool takes_value(const std::string& word) {
-  const ParsedCommand root{root_command("v2")};
-  return word.find('=') == std::string::npos && takes_value_below(root, word);
+  return word.find('=') == std::string::npos && takes_value_below(*make_tree(), word);
 }
 
 Outcome<> run_program(const std::string& program, const std::vector<std::string>& words,

@@ -18,6 +18,9 @@ Outcome<> run_program(const std::string& program, const std::vector<std::string>
 // or with cluster-health. Fails if a likely mistake would change v2's users or roles, not v3's.
 Outcome<bool> selects_v2(const cli::Words& words, const cli::Command& v3_root, std::ostream& err);
 
+// All v2 commands, with their flags and help texts.
+[[nodiscard]] std::unique_ptr<cli::Command> make_tree();
+
 // True if `word` is a flag of any of these commands, and the next word is its value.
 [[nodiscard]] bool takes_value(const std::string& word);
 

@@ -16,9 +16,13 @@ namespace {
 
 constexpr const char* kLockDescription =
     R"(Acquires the lock and holds it until interrupted. If a command is given, holds the lock
-while the command runs and exits with the command's status. The command gets the lock's key
-in ETCD_LOCK_KEY and the revision at which the lock was acquired in ETCD_LOCK_REV. Put --
-before a command that has flags of its own. Its input is empty, unless --stdin is set.
+while the command runs and exits with the command's status. Put -- before a command that has
+flags of its own.
+
+The command receives the lock's key in ETCD_LOCK_KEY, and the revision at which the lock was
+acquired in ETCD_LOCK_REV. Without --stdin, the command's input is empty, and `lock` warns if it
+was given input. `</dev/null` avoids that warning. The command inherits file descriptors and
+ignored signals, such as the SIGHUP that nohup ignores.
 
 A holder that crashes or is disconnected loses the lock after --ttl seconds. Its command keeps
 running, unless --terminate is set.
@@ -26,22 +30,23 @@ running, unless --terminate is set.
 Exits with 75 if --no-wait or --wait gives up, and with 76 if the lock may have been lost while
 the command ran.
 
-Warns of input that the command does not get; </dev/null avoids that. The command inherits
-descriptors and ignored signals, as under nohup. Without --terminate, a lock that leads its
-session, as under ssh -t, passes SIGHUP on, and a leftover process that has closed its inherited
-descriptors is not noticed.
+Without --terminate:
+- If `lock` is the session leader, as under `ssh -t`, it forwards SIGHUP to the command.
+- `lock` warns of processes that outlive the command, unless they have closed their inherited
+  file descriptors.
 
 With --terminate:
-- SIGINT, SIGTERM, SIGHUP, SIGQUIT and SIGALRM go to the command's process group, and SIGUSR1 and
-  SIGUSR2 to the command. It does not inherit an ignored SIGINT or SIGTERM.
-- A second process, lock-supervisor, acts even if quoratectl is stopped. If quoratectl is killed,
-  it sends SIGTERM at once. If both are killed, only the command's process group dies.
-- It reaches all descendants, also under su, runuser or setsid. It leaves them if only daemons
-  outlive the command: processes in another session that lead it, or have closed their inherited
-  descriptors.
+- SIGINT, SIGTERM, SIGHUP, SIGQUIT and SIGALRM are forwarded to the command's process group, and
+  SIGUSR1 and SIGUSR2 to the command. The command does not inherit an ignored SIGINT or SIGTERM.
+- A second process, lock-supervisor, terminates the command in time even if quoratectl is
+  suspended. If quoratectl is killed, the supervisor sends SIGTERM at once. If both are killed,
+  only the command's process group dies.
+- All descendants of the command are terminated, even under su, runuser or setsid. But if only
+  daemons outlive the command, they keep running. A daemon is a process that has started its own
+  session (setsid), or that runs in such a session and has closed its inherited file descriptors.
 - If the key is deleted or the lease revoked, SIGKILL follows SIGTERM within a second.
-- If the network drops packets, TCP's retransmission delays can halve the outage that a job
-  survives, for a --ttl below 60 seconds.)";
+- A job survives a network outage of up to a third of the TTL. If packets are dropped and the TTL
+  is below 60 seconds, TCP's retransmission delays can halve that time.)";
 
 class Lock final : public ClientCommand {
  public:

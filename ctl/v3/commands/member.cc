@@ -164,7 +164,7 @@ class MemberList final : public ClientCommand {
                        .examples =
                            "  quoratectl member list\n"
                            "  quoratectl member list -w table\n"
-                           "  quoratectl member list --consistency=s # also without a leader",
+                           "  quoratectl member list --consistency=s # works without a leader",
                        .group = Group::none}} {
     flags().add("consistency", consistency_,
                 "l (linearizable: confirmed by a quorum) or s (serializable: may be stale)");

@@ -303,14 +303,15 @@ class SnapshotSave final : public ClientCommand {
       : ClientCommand{
             {.use = "save <filename>",
              .summary = "Copy a member's whole database to a file",
-             .description =
-                 "Saves a snapshot of one member's database to a file. The file appears "
-                 "only when it is complete\n"
-                 "and on disk. The name - means standard output. An s3:// URL names an "
-                 "object, or a\n"
-                 "folder if it ends with a slash; the AWS_* variables give the endpoint "
-                 "and the access keys.\n"
-                 "Of several endpoints, it takes the first that has every acknowledged write.",
+             .description = "Saves a snapshot of one member's database to a file. The file appears "
+                            "only when it is complete\n"
+                            "and on disk. The name - means standard output. An s3:// URL names an "
+                            "object, or a\n"
+                            "folder if it ends with a slash; the AWS_* variables give the endpoint "
+                            "and the access keys.\n"
+                            "\n"
+                            "With several endpoints, the snapshot comes from the first that has "
+                            "every acknowledged write.",
              .examples = "  quoratectl snapshot save backup.db\n"
                          "  quoratectl snapshot save - | gzip >backup.db.gz\n"
                          "  quoratectl snapshot save s3://backups/manual/ --recipients public.txt\n"
@@ -318,7 +319,8 @@ class SnapshotSave final : public ClientCommand {
              .group = Group::none}} {
     flags().add("compress", compresses_, "Compress the snapshot with zstd");
     flags().add("recipients", recipients_,
-                "Compress, and encrypt for these age public keys, or files with them");
+                "Compress and encrypt the snapshot; each item is an age public key, or a file of "
+                "such keys");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override;

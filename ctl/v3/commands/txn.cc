@@ -84,11 +84,11 @@ class Txn final : public ClientCommand {
                                    "\n"
                                    "  END\n"
                                    "  quoratectl txn --file release.txn --must-succeed\n"
-                                   "  quoratectl txn -i                  # says what it expects",
+                                   "  quoratectl txn -i                  # prompts for each part",
                        .group = Group::key_value}} {
     flags().add("interactive,i", is_interactive_, "prompt for each part of the transaction");
     flags().add("file", file_, "read the transaction from this file (-: standard input)");
-    flags().add("must-succeed", must_succeed_, "exit with status 9 after FAILURE");
+    flags().add("must-succeed", must_succeed_, "exit with status 9 if a comparison is false");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {

@@ -273,7 +273,7 @@ class Watch final : public ClientCommand {
                  "interrupted.\n"
                  "Prints three lines for each change: PUT or DELETE, the key, and the value.\n"
                  "With -w ndjson, prints one line of JSON for each change.\n\n"
-                 "With --resume, a file remembers how far the changes were handled, and the next "
+                 "With --resume, a file records the last revision that was handled, and the next "
                  "run resumes\n"
                  "from there. It misses no change, but may repeat the last ones.\n\n"
                  "A command after -- is run for each change, with ETCD_WATCH_EVENT_TYPE, "

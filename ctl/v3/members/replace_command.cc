@@ -328,16 +328,16 @@ void Replacer::say(const std::string& line) {
 class MemberReplace final : public ClientCommand {
  public:
   MemberReplace()
-      : ClientCommand{
-            {.use = "replace <old name or ID> <new name> [options]",
-             .summary = "Replace a member with a new one, step by step",
-             .description =
-                 "Adds the new member, waits until it runs, promotes it and removes the old one, "
-                 "in the order that keeps the quorum safe. You may interrupt it at any time: the "
-                 "same command resumes from there.",
-             .examples = "  quoratectl member replace m3 m4 # m4 joins with quorate --join\n"
-                         "  quoratectl member replace m3 m4 --peer-urls=http://10.0.0.4:2380",
-             .group = Group::none}} {
+      : ClientCommand{{.use = "replace <old name or ID> <new name> [options]",
+                       .summary = "Replace a member with a new one, step by step",
+                       .description = "Adds the new member, waits until it runs, promotes it and "
+                                      "removes the old one, in the order that\n"
+                                      "keeps the quorum safe. You may interrupt the command at any "
+                                      "time, and run it again to resume.",
+                       .examples =
+                           "  quoratectl member replace m3 m4 # m4 joins with quorate --join\n"
+                           "  quoratectl member replace m3 m4 --peer-urls=http://10.0.0.4:2380",
+                       .group = Group::none}} {
     flags().add("peer-urls", peer_urls_,
                 "the new member's peer URLs, comma separated; without them, wait for it to join");
   }

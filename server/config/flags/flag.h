@@ -56,8 +56,8 @@ enum class Group {
   auth,
   monitoring,
   logging,
-  tracing,
   unsafe,
+  no_effect,  // the help also lists here the flags of other groups that kNoEffect names
   old
 };
 
@@ -71,8 +71,9 @@ inline constexpr std::array<std::string_view, 11> kHeadings{"Member",
                                                             "Users",
                                                             "Interfaces and monitoring",
                                                             "Logging",
-                                                            "Tracing",
-                                                            "Unsafe: these can lose data"};
+
+                                                            "Unsafe: these can lose data",
+                                                            "Flags without effect"};
 
 struct ServerFlag {
   std::string name;

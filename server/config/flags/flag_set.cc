@@ -35,13 +35,14 @@ FlagSet::FlagSet(Config& config, const std::string& program)
 void FlagSet::declare(const std::string& name, const ServerFlag& flag) {
   names_.emplace(name, &flag);
   const bool is_listed = name == flag.name && !flag.help.empty();
+  const std::string_view reason = why_without_effect(name);
+  const Group group = reason.empty() ? flag.group : Group::no_effect;
   command_.add_flag(
       {.name = name,
        .type = is_boolean(flag.target) ? "" : "value",
-       .help =
-           (is_without_effect(name) ? "Has no effect here. In etcd, it means: " : "") + flag.help,
+       .help = reason.empty() ? flag.help : fmt::format("In etcd: {} Here: {}", flag.help, reason),
        .default_text = text_of(flag.target),
-       .group = std::string{is_listed ? kHeadings.at(static_cast<std::size_t>(flag.group)) : ""},
+       .group = std::string{is_listed ? kHeadings.at(static_cast<std::size_t>(group)) : ""},
        .set = [this, name](std::string_view text) {
          // As with `age -r A -r B`, all recipients count. Other flags keep their last value.
          const bool adds = name == "backup-recipients" && is_set(name);

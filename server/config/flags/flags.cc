@@ -35,7 +35,7 @@ Flags member_flags(Config& c) {
       {"listen-client-urls", &c.listen.client_urls,
        "URLs to listen on for clients: gRPC, the JSON gateway and the other HTTP paths.", g},
       {"listen-client-http-urls", &c.listen.client_http_urls,
-       "Additional URLs that serve the same as --listen-client-urls.", g},
+       "Additional URLs that serve the same APIs as --listen-client-urls.", g},
       {"listen-metrics-urls", &c.listen.metrics_urls,
        "Additional URLs that serve /metrics and the health checks. https URLs use --cert-file.", g},
       {"heartbeat-interval", &c.raft.heartbeat_interval,
@@ -57,7 +57,9 @@ Flags member_flags(Config& c) {
       at("socket-options/reuse-address",
          {"socket-reuse-address", &c.listen.reuse_address, "Listen with SO_REUSEADDR.", g}),
       {"feature-gates", &c.features,
-       "Features to enable or disable, as Name=true,Name=false; see the list below.", g},
+       "Features to enable or disable, as Name=true,Name=false; the list of features follows the "
+       "flags.",
+       g},
   };
 }
 
@@ -67,8 +69,8 @@ Flags cluster_flags(Config& c) {
       {"initial-advertise-peer-urls", &c.cluster.advertise_peer_urls,
        "This member's peer URLs, as advertised to the other members.", g},
       {"advertise-client-urls", &c.cluster.advertise_client_urls,
-       "This member's client URLs, as advertised to clients. Required if --listen-client-urls is "
-       "set.",
+       "This member's client URLs, as advertised to clients. Required with --listen-client-urls, "
+       "unless --join is set.",
        g},
       {"initial-cluster", &c.cluster.initial_cluster,
        "The initial members, as name=peer-url,...; repeat the name for each URL of a member.", g},
@@ -93,7 +95,8 @@ Flags join_flags(Config& c) {
        "Client URLs of this member's cluster, as URL or host:port. A machine without data joins "
        "it. A member with data checks that it belongs there.",
        g},
-      {"join-user", &j.user, "User with the root role for --join, or user:password.", g},
+      {"join-user", &j.user, "User for --join, as name or name:password. It needs the root role.",
+       g},
       {"join-password", &j.password, "Password of --join-user.", g},
       {"join-password-file", &j.password_file, "File with the password of --join-user.", g},
       {"join-cacert", &j.cacert,
@@ -129,18 +132,23 @@ Flags discovery_flags(Config& c) {
       at(in_file + "keepalive-timeout", {"discovery-keepalive-timeout", &d.keepalive_timeout,
                                          "Timeout for a ping to the discovery service.", g}),
       at(in_file + "secure/insecure-transport",
-         {"discovery-insecure-transport", &d.insecure_transport, "Connect without TLS.", g}),
+         {"discovery-insecure-transport", &d.insecure_transport,
+          "Connect to the discovery service without TLS.", g}),
       at(in_file + "secure/insecure-skip-tls-verify",
          {"discovery-insecure-skip-tls-verify", &d.insecure_skip_tls_verify,
           "Accept any server certificate; for tests only.", g}),
-      at(in_file + "secure/cert", {"discovery-cert", &d.cert_file, "Client certificate file.", g}),
+      at(in_file + "secure/cert",
+         {"discovery-cert", &d.cert_file, "Client certificate file for the discovery service.", g}),
       at(in_file + "secure/key",
          {"discovery-key", &d.key_file, "Private key file for --discovery-cert.", g}),
       at(in_file + "secure/cacert",
          {"discovery-cacert", &d.ca_file,
           "CA file for verifying the discovery service's certificate.", g}),
-      at(in_file + "auth/username", {"discovery-user", &d.user, "User, or user:password.", g}),
-      at(in_file + "auth/password", {"discovery-password", &d.password, "The user's password.", g}),
+      at(in_file + "auth/username",
+         {"discovery-user", &d.user, "User for the discovery service, as name or name:password.",
+          g}),
+      at(in_file + "auth/password",
+         {"discovery-password", &d.password, "Password of --discovery-user.", g}),
       not_in_file({"discovery-fallback", Choice{&d.fallback, {"exit", "proxy"}},
                    "What to do when discovery fails; only 'exit' is supported.", g}),
       {"discovery", &d.url, "URL of a v2 discovery service.", g},
@@ -157,7 +165,8 @@ Flags limit_flags(Config& c) {
       {"max-concurrent-streams", &l.max_concurrent_streams,
        "Maximum number of concurrent streams on a client connection.", g},
       {"client-threads", &l.client_threads,
-       "Threads for client connections, besides the main thread; -1 chooses by the number of CPUs.",
+       "Threads for client connections, in addition to the main thread; -1 means the number of "
+       "CPUs minus 2, at most 4.",
        g},
       {"grpc-keepalive-min-time", &l.keepalive_min_time,
        "Minimum interval between a client's keepalive pings. A client that pings more often is "
@@ -176,11 +185,12 @@ Flags limit_flags(Config& c) {
        g},
       {"client-answer-timeout", &l.response_timeout,
        "Time in which a client must read at least part of a pending response; 0 means no limit. If "
-       "given, it also replaces the 60 s that a request waits for other clients.",
+       "given, it also limits how long a request waits for memory, which is otherwise 60s.",
        g},
       {"client-memory-bytes", &l.client_memory_bytes,
-       "Memory budget, in bytes, for the responses in flight to all clients. Beyond it, long "
-       "responses wait and stalled clients are disconnected. The default shrinks with the memory "
+       "Memory budget, in bytes, for all clients' responses and uploads in flight. Beyond it, "
+       "large requests wait and stalled clients are disconnected. The default shrinks with the "
+       "memory "
        "limit.",
        g},
       renamed("experimental-watch-progress-notify-interval",
@@ -212,7 +222,7 @@ Flags storage_flags(Config& c) {
        g},
       {"list-cache-bytes", &s.list_cache_bytes, "", g},  // has no effect, so the help omits it
       {"reader-threads", &s.reader_threads,
-       "Threads that read from the backend; 0 chooses by the number of CPUs.", g},
+       "Threads that read from the backend; 0 means two for each CPU, at most 8.", g},
       {"backend-batch-interval", &s.backend_batch_interval,
        "Maximum time before a backend commit; 0 means 100ms.", g},
       {"backend-batch-limit", &s.backend_batch_limit,
@@ -221,8 +231,9 @@ Flags storage_flags(Config& c) {
               {"memory-mlock", &s.memory_mlock, "Keep the process's memory from being swapped out.",
                g}),
       {"auto-compaction-mode", &c.compaction.mode_name,
-       "'periodic' keeps the history of --auto-compaction-retention, and 'revision' that number "
-       "of revisions. 'size' keeps as much as fits into the quota, the memory and the disk, and "
+       "How to limit the history. With 'periodic', --auto-compaction-retention is a time; with "
+       "'revision', it is a number of revisions. 'size' keeps as much history as fits into the "
+       "quota, the memory and the disk, and "
        "needs no retention.",
        g},
       {"auto-compaction-retention", &c.compaction.retention,
@@ -237,9 +248,13 @@ Flags storage_flags(Config& c) {
       {"backup-continuous", &c.backup.is_continuous,
        "Also archive every change, for point-in-time recovery.", g},
       {"backup-recipients", StringList{&c.backup.recipients},
-       "Encrypt the backups in --backup-url to these age public keys, or files that list them.", g},
+       "Encrypt the backups in --backup-url. Each item is an age public key, or a file of such "
+       "keys.",
+       g},
       {"backup-max-age", &c.backup.age_max,
-       "Delete the backups in --backup-url that only older states need; 0 means no limit.", g},
+       "How far back a restore from --backup-url must reach; 0 means no limit. Older backups are "
+       "deleted, and so are those beyond --backup-keep.",
+       g},
       {"backup-spool-bytes", &c.backup.spool_bytes,
        "Disk space for changes not yet uploaded to --backup-url.", g},
       renamed("experimental-compaction-batch-limit",
@@ -277,13 +292,14 @@ Flags tls_flags(TlsConfig& tls, const std::string& flag, const std::string& map,
   return {
       at(map + "cert-file", {flag + "cert-file", &tls.cert_file,
                              "TLS certificate file presented to " + whom + ".", g}),
-      at(map + "key-file",
-         {flag + "key-file", &tls.key_file, "Private key file for the TLS certificate.", g}),
+      at(map + "key-file", {flag + "key-file", &tls.key_file,
+                            "Private key file of the certificate presented to " + whom + ".", g}),
       at(map + "client-cert-auth", {flag + "client-cert-auth", &tls.client_cert_auth,
                                     "Require a valid certificate from " + whom + ".", g}),
       at(map + "trusted-ca-file", {flag + "trusted-ca-file", &tls.trusted_ca_file,
-                                   "CA file for verifying the remote certificate. If set, incoming "
-                                   "connections must present a certificate (mTLS).",
+                                   "CA file for verifying the certificates of " + whom +
+                                       ". If set, incoming "
+                                       "connections must present a certificate (mTLS).",
                                    g}),
       at(map + "auto-tls", {flag + "auto-tls", &tls.auto_tls,
                             "Generate a self-signed certificate if none is given.", g}),
@@ -372,7 +388,10 @@ Flags auth_flags(Config& c) {
 Flags monitoring_flags(Config& c) {
   constexpr Group g = Group::monitoring;
   return {
-      {"metrics", &c.metrics.detail, "'basic', or 'extensive' to time every kind of request.", g},
+      {"metrics", &c.metrics.detail,
+       "Detail of the metrics: 'basic', or 'extensive' to add a latency histogram for each gRPC "
+       "method.",
+       g},
       {"enable-pprof", &c.http.enable_pprof, "Serve /debug/pprof/ to clients.", g},
       {"enable-grpc-gateway", &c.http.enable_grpc_gateway,
        "Serve the JSON gateway and the routes under /kv/.", g},
@@ -397,11 +416,13 @@ Flags monitoring_flags(Config& c) {
 Flags logging_flags(Config& c) {
   constexpr Group g = Group::logging;
   return {
-      {"log-level", &c.log.level_name, "debug, info, warn, error, panic or fatal.", g},
+      {"log-level", &c.log.level_name,
+       "Lowest level to log: debug, info, warn, error, panic or fatal.", g},
       {"log-outputs", StringSet{&c.log.outputs},
        "Log destinations: default (standard error), stderr, stdout, systemd/journal or file paths.",
        g},
-      {"log-format", &c.log.format_name, "json or console.", g},
+      {"log-format", &c.log.format_name,
+       "Format of the server log: 'json', or 'console' for plain text.", g},
       {"logger", &c.log.logger, "The logger; only 'zap' is supported.", g},
       {"enable-log-rotation", &c.log.enable_rotation, "Rotate the log file when it is full.", g},
       {"log-rotation-config-json", &c.log.rotation_json,
@@ -418,7 +439,7 @@ Flags logging_flags(Config& c) {
 }
 
 Flags tracing_flags(Config& c) {
-  constexpr Group g = Group::tracing;
+  constexpr Group g = Group::no_effect;
   TracingConfig& t = c.tracing;
   const std::string old = "experimental-";
   return {

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <iterator>
+#include <sstream>
 
 #include <fmt/format.h>
 
@@ -12,6 +13,7 @@
 #include "server/config/flags/derive.h"
 #include "server/config/flags/flag_set.h"
 #include "server/config/flags/gateway_command.h"
+#include "server/config/flags/no_effect.h"
 
 namespace quorate::config {
 namespace {
@@ -32,6 +34,8 @@ constexpr std::array<Form, 5> kForms{{
 
 constexpr std::string_view kVariables =
     "Every flag can also be given as an environment variable: --data-dir as ETCD_DATA_DIR.";
+constexpr auto kWorkingHeadings =
+    std::span{kHeadings}.first<static_cast<std::size_t>(Group::no_effect)>();
 constexpr std::string_view kOldNames =
     "Accepted from old command lines; now renamed or without effect:";
 
@@ -54,7 +58,7 @@ constexpr std::string_view kExamples = R"(  One member on this machine, data in 
       --initial-cluster n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380,n3=http://10.0.0.3:2380
 
   The same with environment variables:
-    ETCD_NAME=n1 ETCD_LISTEN_PEER_URLS=http://10.0.0.1:2380 .. {0}
+    ETCD_NAME=n1 ETCD_LISTEN_PEER_URLS=http://10.0.0.1:2380 ... {0}
 )";
 
 constexpr std::string_view kGatewayText =
@@ -99,6 +103,73 @@ std::string old_names(const FlagSet& flags) {
   return names;
 }
 
+std::string flag_block(const FlagSet& flags, std::string_view heading) {
+  std::string out = fmt::format("\n{}:\n", heading);
+  for (const cli::Flag& flag : flags_of(flags, heading)) out += flag_lines(flag);
+  return out;
+}
+
+void add_flag(ManPage& page, const cli::Flag& flag) {
+  page.item("--" + flag.name, fmt::format("'{}'", flag.default_text), flag.help);
+}
+
+void add_old_names(ManPage& page, const FlagSet& flags) {
+  page.section("Old flag names");
+  page.item("--debug", "", "The same as --log-level=debug.");
+  for (const auto& [name, flag] : flags.names()) {
+    if (name == flag->old_name) page.item("--" + name, "", "Now --" + flag->name + '.');
+    if (const auto* gate = std::get_if<Gate>(&flag->target)) {
+      page.item("--" + name, "", fmt::format("Now the feature `{}`.", feature_name(gate->feature)));
+    }
+  }
+}
+
+void add_settings_without_effect(ManPage& page, const FlagSet& flags) {
+  page.section(kHeadings.back());
+  page.paragraph(
+      "The server accepts these flags, features and configuration keys for compatibility, and logs "
+      "`setting has no effect`.");
+  for (const NoEffect& row : settings_without_effect()) {
+    std::istringstream settings{std::string{row.settings}};
+    std::string list;
+    for (std::string setting; settings >> setting;) {
+      if (!list.empty()) list += ", ";
+      list += (flags.names().contains(setting) ? "--" : "") + setting;
+    }
+    page.item(list, "", row.reason);
+  }
+}
+
+void add_closing_sections(ManPage& page) {
+  page.section("Exit status");
+  page.item("0", "",
+            "The program printed its help or version, or the member was removed from its cluster.");
+  page.item(
+      "1", "",
+      "The server refused its settings or files, or could not continue. The server log says why.");
+  page.item("2", "", "A flag is unknown, or its value cannot be parsed.");
+  page.paragraph(
+      "After a graceful shutdown, the server raises the signal again, so a shell reports 143 for "
+      "SIGTERM. As process 1 of a container, it exits with 0 instead.");
+  page.section("Environment");
+  page.item("ETCD_*", "", std::string{kVariables} + " Setting both is an error.");
+  page.item("QUORATE_DEFAULT_*", "",
+            "The default of a flag, such as QUORATE_DEFAULT_DATA_DIR, for images and systemd "
+            "units. The flag or its variable overrides it.");
+  page.item("AWS_*", "",
+            "The endpoint, region and access keys for --backup-url, such as AWS_ENDPOINT_URL and "
+            "AWS_ACCESS_KEY_ID.");
+  page.item("NOTIFY_SOCKET", "", "Set by systemd. The server reports there when it is ready.");
+  page.section("Files");
+  page.item("NAME.etcd/", "", "The data directory, unless --data-dir is set.");
+  page.item("NAME.etcd/member/wal/", "", "The write-ahead log (WAL), unless --wal-dir is set.");
+  page.item("NAME.etcd/member/table.db", "",
+            "The backend: an SQLite database of all keys and their history.");
+  page.item("/etc/default/quorate", "", "The environment variables of the packaged systemd unit.");
+  page.section("See also");
+  page.paragraph("quoratectl(1)");
+}
+
 }  // namespace
 
 std::string program_name(std::string_view path) {
@@ -116,13 +187,11 @@ std::string usage_text(const std::string& program) {
 ConfigError help_response(const FlagSet& flags, const std::string& program) {
   ConfigError response{kExitOk, "help was asked for"};
   response.err = usage_text(program);
-  for (const std::string_view heading : kHeadings) {
-    response.out += fmt::format("\n{}:\n", heading);
-    for (const cli::Flag& flag : flags_of(flags, heading)) response.out += flag_lines(flag);
-  }
+  response.out = "\nExamples:\n" + fmt::format(kExamples, program);
+  for (const auto heading : kWorkingHeadings) response.out += flag_block(flags, heading);
   response.out += "\nFeatures for --feature-gates:\n" + feature_text();
+  response.out += flag_block(flags, kHeadings.back());
   response.out += fmt::format("\n{}\n{}", kOldNames, indented(old_names(flags)));
-  response.out += "\nExamples:\n" + fmt::format(kExamples, program);
   return response;
 }
 
@@ -145,31 +214,36 @@ std::string manual_page() {
   ManPage page{program, "key-value store that works with etcd's clients"};
   page.section("Synopsis");
   for (const Form& form : kForms) page.item(program, form.words, form.text);
-  page.section("Flags");
-  page.paragraph(kVariables);
-  for (const std::string_view heading : kHeadings) {
-    page.subsection(heading);
-    for (const cli::Flag& flag : flags_of(flags, heading)) {
-      page.item("--" + flag.name, fmt::format("'{}'", flag.default_text), flag.help);
-    }
-  }
-  page.subsection("Features for --feature-gates");
-  page.literal(feature_text());
-  page.subsection("Old names");
-  page.paragraph(kOldNames);
-  page.paragraph(old_names(flags));
-  page.section("Gateway");
-  page.paragraph(kGatewayText);
-  GatewayConfig gateway_defaults;
-  const auto gateway = gateway_start_command(gateway_defaults);
-  for (const cli::Flag& flag : gateway->own_flags()) {
-    page.item("--" + flag.name, fmt::format("'{}'", flag.default_text), flag.help);
-  }
-  page.literal(fmt::format(kGatewayExample, program));
+  page.section("Description");
+  page.paragraph(
+      "quorate runs one member of a replicated key-value store. It serves etcd's v3 and v2 APIs, "
+      "and accepts the flags, environment variables and configuration files of etcd 3.4 to 3.7. "
+      "Without flags, it starts a cluster of one member at localhost:2379.");
   page.section("Examples");
   page.literal(fmt::format(kExamples, program));
-  page.section("See also");
-  page.paragraph("quoratectl(1)");
+  page.section("Flags");
+  page.paragraph(fmt::format(
+      "Each flag is shown with its default. A boolean flag takes a value only after an equals "
+      "sign, as in --enable-v2=false. Commas separate the items of a list. A duration is {}.",
+      kDurationForms));
+  for (const std::string_view heading : kWorkingHeadings) {
+    page.subsection(heading);
+    for (const cli::Flag& flag : flags_of(flags, heading)) add_flag(page, flag);
+  }
+  page.subsection("Features for --feature-gates");
+  page.paragraph(
+      "`InitialCorruptCheck` compares a starting member's data with that of the other members. The "
+      "other features are accepted for compatibility.");
+  page.literal(feature_text());
+  page.section("Gateway");
+  page.paragraph(kGatewayText);
+  page.literal(fmt::format(kGatewayExample, program));
+  GatewayConfig gateway_defaults;
+  const auto gateway = gateway_start_command(gateway_defaults);
+  for (const cli::Flag& flag : gateway->own_flags()) add_flag(page, flag);
+  add_old_names(page, flags);
+  add_settings_without_effect(page, flags);
+  add_closing_sections(page);
   return page.text();
 }
 

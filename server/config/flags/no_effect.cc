@@ -88,10 +88,16 @@ std::span<const NoEffect> settings_without_effect() {
   return kNoEffect;
 }
 
+std::string_view why_without_effect(std::string_view setting) {
+  const std::string word = ' ' + std::string{setting} + ' ';
+  for (const NoEffect& row : kNoEffect) {
+    if ((' ' + std::string{row.settings} + ' ').find(word) != std::string::npos) return row.reason;
+  }
+  return {};
+}
+
 bool is_without_effect(std::string_view setting) {
-  return std::ranges::any_of(kNoEffect, [word = ' ' + std::string{setting} + ' '](const auto& row) {
-    return (' ' + std::string{row.settings} + ' ').find(word) != std::string::npos;
-  });
+  return !why_without_effect(setting).empty();
 }
 
 void warn_of_no_effect(const FlagSet& flags, const Config& config, const Log& log) {

@@ -14,6 +14,8 @@ namespace quorate::config {
 
 // True if the table has this setting.
 [[nodiscard]] bool is_without_effect(std::string_view setting);
+// The reason in the table. Empty if the setting has an effect.
+[[nodiscard]] std::string_view why_without_effect(std::string_view setting);
 
 // Warns of each setting of kNoEffect that was given, and of each setting that does nothing
 // because another one is missing. Requires: `flags` has filled `config`.

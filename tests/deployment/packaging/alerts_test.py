@@ -11,6 +11,7 @@ from support.page import Page
 from support.ports import free_port
 
 MANUAL = (ROOT / "docs/monitoring.md").read_text()
+METRICS = (ROOT / "docs/reference/metrics.md").read_text()
 
 
 class Files(member_case.MemberCase):
@@ -32,7 +33,7 @@ class Files(member_case.MemberCase):
         named = set(re.findall(r"\b(?:etcd|quorate|grpc_server|process)_\w+", " ".join(queries)))
         served = self.served_metrics()
         self.assertEqual(named - served, set())
-        self.assertEqual(set(re.findall(r"^\| `(quorate_\w+)`", MANUAL, re.MULTILINE)),
+        self.assertEqual(set(re.findall(r"^\| `(quorate_\w+)`", METRICS, re.MULTILINE)),
                          {name for name in served if name.startswith("quorate_")})
 
     def test_each_alert_links_to_a_heading_of_the_recovery_page(self):

@@ -30,6 +30,12 @@ TEST_CASE("an empty line begins a paragraph") {
   CHECK(page.text().ends_with(".PP\none\ntwo\n.PP\nthree\n"));
 }
 
+TEST_CASE("the items of a list do not run together") {
+  ManPage page{"p", "does p"};
+  page.paragraph("If:\n- one\n  more\n- two");
+  CHECK(after_paragraph(page) == "If:\n.IP \\(bu 2\none\nmore\n.IP \\(bu 2\ntwo\n");
+}
+
 TEST_CASE("a page begins as whatis(1) reads it") {
   const ManPage page{"some-name", "does it"};
   CHECK(page.text().starts_with(".TH SOME-NAME 1 "));

@@ -180,21 +180,9 @@ TEST_CASE("a suspicious path of the client TLS files does not stop a new member"
   }
 }
 
-TEST_CASE("the table of settings without effect has only settings, and the manual has the same") {
+TEST_CASE("the table of settings without effect has only settings") {
   const auto spellings = all_spellings();
   for (const std::string& setting : listed_without_effect()) {
     CHECK_MESSAGE(spellings.contains(setting.substr(0, setting.find('='))), setting);
   }
-  const std::string manual = project_file("docs/configuration.md");
-  const auto begin = manual.find("\n| setting without effect |");
-  REQUIRE(begin != std::string::npos);
-  std::istringstream rows{manual.substr(begin + 1, manual.find("\n\n", begin) - begin)};
-  Names documented;
-  for (std::string row; std::getline(rows, row);) {
-    std::istringstream cell{row.substr(0, row.find('|', 1))};
-    for (std::string part; std::getline(cell, part, '`') && std::getline(cell, part, '`');) {
-      documented.insert(part.substr(part.starts_with("--") ? 2 : 0));
-    }
-  }
-  CHECK(documented == listed_without_effect());
 }

@@ -50,8 +50,7 @@ TEST_CASE("the manual page has every flag, and its default") {
   std::string page = manual_page();
   std::erase(page, '\\');  // "\-\-name"
   for (const auto& [name, flag] : flags.names()) {
-    const bool is_shown = page.find("--" + name) != std::string::npos;
-    CHECK_MESSAGE(is_shown == (name != kHiddenFlag), name);
+    CHECK_MESSAGE(page.find("--" + name) != std::string::npos, name);
   }
   CHECK(page.find("--listen-client-urlsfR (aqhttp://localhost:2379(aq\n") != std::string::npos);
 }

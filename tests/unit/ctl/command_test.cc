@@ -92,22 +92,6 @@ TEST_CASE("every command has a summary, and its help names its flags") {
   check(*tree.root);
 }
 
-TEST_CASE("the manual page has every command with its flags") {
-  Tree tree;
-  std::string page = manual_page(*tree.root);
-  std::erase(page, '\\');  // "\-\-name"
-  const std::function<void(quorate::cli::Command&)> check = [&](quorate::cli::Command& command) {
-    const auto begin = page.find(".SS \"" + command.path() + "\"\n");
-    REQUIRE_MESSAGE(begin != std::string::npos, command.path());
-    const std::string section = page.substr(begin, page.find("\n.SS ", begin) - begin);
-    for (const Flag& flag : command.own_flags()) {
-      CHECK(section.find("--" + flag.name) != std::string::npos);
-    }
-    for (const auto& child : command.children()) check(*child);
-  };
-  for (const auto& child : tree.root->children()) check(*child);
-}
-
 TEST_CASE("the usage of a command is followed by its flags") {
   Tree tree;
   const auto found = find_command(*tree.root, {"compaction"});

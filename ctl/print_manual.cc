@@ -81,11 +81,12 @@ std::string manual_page(const std::string& program) {
   page.section("Synopsis");
   page.literal(program + " [command] [flags]");
   page.section("Description");
-  page.paragraph(is_client ? "quoratectl reads and changes the keys of a Quorate or etcd cluster, "
-                             "and manages its members, users and backups. It has the commands, "
-                             "flags and output of etcdctl 3.7, and commands of its own."
-                           : "etcdutl inspects and restores snapshots, and maintains the data "
-                             "directory of a stopped server. It needs no running server.");
+  page.paragraph(is_client
+                     ? "`quoratectl` reads and changes the keys of a Quorate or etcd cluster, "
+                       "and manages its members, users and backups. It has the commands, "
+                       "flags and output of etcdctl 3.7, and commands of its own."
+                     : "`etcdutl` inspects and restores snapshots, and maintains the data "
+                       "directory of a stopped server. It needs no running server.");
   page.paragraph(
       "Flags may precede or follow the arguments, and `--` ends the flags. A boolean flag takes a "
       "value only after an equals sign, as in --prefix=false. Every command takes -h or --help.");

@@ -12,7 +12,14 @@ bool is_bzip2(std::string_view begin) {
   return begin.substr(4, 6) == "1AY&SY" || begin.substr(4, 6) == "\x17\x72\x45\x38\x50\x90";
 }
 
-// The name of the program that unpacks the stream; empty if it is not packed.
+std::string unpacking_advice(const std::string& format) {
+  if (format == "age" || format == "armor") return "it is encrypted: pipe it through `age -d`";
+  const std::string command = format == "zip" ? "funzip" : format + " -dc";
+  return "it is compressed with " + format + ": pipe it through `" + command + "`";
+}
+
+}  // namespace
+
 std::string format_of(std::string_view begin) {
   if (begin.starts_with("\x1f\x8b")) return "gzip";
   if (begin.starts_with("\x28\xb5\x2f\xfd")) return "zstd";
@@ -25,14 +32,6 @@ std::string format_of(std::string_view begin) {
   if (begin.starts_with("-----BEGIN AGE")) return "armor";
   return {};
 }
-
-std::string unpacking_advice(const std::string& format) {
-  if (format == "age" || format == "armor") return "it is encrypted: pipe it through `age -d`";
-  const std::string command = format == "zip" ? "funzip" : format + " -dc";
-  return "it is compressed with " + format + ": pipe it through `" + command + "`";
-}
-
-}  // namespace
 
 bool is_packed(std::string_view begin) {
   return !format_of(begin).empty();

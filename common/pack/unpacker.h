@@ -18,6 +18,8 @@ inline constexpr std::size_t kMagicBytes = kAgeMagic.size();
 // True if a stream that begins with these kMagicBytes is encrypted, or compressed in any well-known
 // format.
 [[nodiscard]] bool is_packed(std::string_view begin);
+// The name of the program that unpacks the stream; empty if it is not packed.
+[[nodiscard]] std::string format_of(std::string_view begin);
 
 // Chooses the decoder by the first bytes, and passes on a stream that is not packed. A packed
 // stream that is corrupt or cut off is an error.

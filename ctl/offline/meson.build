@@ -20,6 +20,7 @@ ctl_offline_lib = static_library(
   'snapshot_status_command.cc',
   'unpack.cc',
   'wanted_state.cc',
+  'wrapped_snapshot.cc',
   cpp_args : warm_args,
   include_directories : root_inc,
   dependencies : [backup_dep, boltfile_dep, ctl_v3_dep, datadir_dep, fmt_dep],

@@ -17,6 +17,7 @@
 #include "common/s3/client.h"
 #include "common/text/go_text.h"
 #include "ctl/offline/bucket_backups.h"
+#include "ctl/offline/wrapped_snapshot.h"
 #include "ctl/shell/io/interruption.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/shell/io/transfer_progress.h"
@@ -195,6 +196,9 @@ Result<SnapshotSource> SnapshotSource::open(const std::string& argument,
   SnapshotSource source{own_name_of(argument)};
   const SourceKind kind = source_kind(source.name_);
   Status filled = refuse_unreadable(kind, source.name_);
+  if (filled && kind == SourceKind::file) {
+    filled = refuse_wrapped(source.name_, first_bytes(source.path_, kWrapperHeadBytes), {});
+  }
   if (filled && kind != SourceKind::file) filled = source.fill(kind, options);
   if (filled && is_sqlite_file(source.path_)) {
     const TempFile unpacked = std::exchange(source.temporary_, {});  // keeps the path valid
@@ -240,7 +244,9 @@ Status SnapshotSource::fill_from(Produce produce, const SourceOptions& options) 
       unpack(note_begin, *identities, [this](std::string_view bytes) { return append(bytes); });
   is_encrypted_ = begin == pack::kAgeMagic;
   if (!read) return Error{read.error().code, name_ + ": " + read.error().message};
-  if (temporary_.size() > 0) return {};
+  if (temporary_.size() > 0) {
+    return refuse_wrapped(name_, first_bytes(path_, kWrapperHeadBytes), pack::format_of(begin));
+  }
   return Error{Code::data_loss, name_ + " is empty: check the command that wrote it"};
 }
 

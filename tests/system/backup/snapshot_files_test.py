@@ -3,6 +3,8 @@
 import gzip
 import lzma
 import os
+import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -10,6 +12,7 @@ import unittest
 
 from support.cases.member_case import main
 from support.cases.snapshot_case import SnapshotCase
+from support.clients.plain_client import request
 from support.ctl import CTL
 from support.member import MEGABYTE
 from support.ports import free_port
@@ -87,6 +90,36 @@ class SnapshotFilesTest(SnapshotCase):
                 self.refused("snapshot", "status", "-", stdin=content[:-3])
         self.assertIn("xz -dc", self.refused("snapshot", "ls", "-", stdin=lzma.compress(b"x")))
         self.assertIn("standard input is empty", self.refused("snapshot", "restore", "-"))
+
+    def shell(self, command, stdin=b""):
+        return subprocess.check_output(["bash", "-o", "pipefail", "-c", command], input=stdin,
+                                       cwd=self.directory)
+
+    def test_a_wrapper_is_named_with_a_command_that_removes_it(self):
+        member, _ = self.server()
+        self.save(member)
+        self.write("s.json", request(member, "POST", "/v3/maintenance/snapshot").body)
+        gpg = " --homedir . --batch --quiet --no-autostart --s2k-count 65536 --passphrase word"
+        openssl = " -aes256 -pbkdf2 -k word"
+        for command, name, options in (
+                ("tar -cf - s.db", "tar archive", ""), ("tar -czf - s.db", "tar archive", ""),
+                ("tar --format=pax -cf - s.db", "tar archive", ""),
+                ("zstd -c <(tar -cf - s.db)", "tar archive", ""),
+                ("jq . s.json", "JSON", ""), ("gzip <s.json", "JSON", ""),
+                ("base64 s.db", "base64", ""), ("gzip <s.db | base64", "base64", ""),
+                ("gzip <s.db | gzip", "more than once", ""),
+                (f"gpg {gpg} -c <s.db", "OpenPGP", gpg),
+                (f"openssl enc {openssl} <s.db", "OpenSSL", openssl)):
+            with self.subTest(command):
+                if not shutil.which(command.split()[0]):
+                    self.skipTest("the program is not installed")
+                content = self.shell(command)
+                self.write("wrapped", content)
+                for words in (["status", "-"], ["ls", "wrapped"], ["restore", "wrapped"]):
+                    message = self.refused("snapshot", *words, stdin=content)
+                    self.assertIn(name, message)
+                advice = re.search("through `(.*?)`", message)[1]
+                self.check_holds_the_key("-", self.shell(advice + options, content))
 
     def test_a_changed_byte_or_a_cut_tail_fails_every_reader(self):
         plain = self.save(self.server()[0])

@@ -202,15 +202,14 @@ download_from_debian() {
   "${apt[@]}" update && "${apt[@]}" download "${@:3}" && rm -rf lists ./*.bin
 }
 
-# download_schema: into the current directory. The versions are fixed, so that a commit builds the
-# same programs: Kubernetes 1.36 while Debian 14 has it, and otherwise 1.32 from Debian 13. Other
-# systems take their own.
+# download_schema: into the current directory. Debian 14 has Kubernetes 1.36 or later. If the mirror
+# lacks that release, Debian 13 has 1.32. Other systems take their own.
 download_schema() {
   local packages=(golang-k8s-api-dev golang-k8s-apimachinery-dev) package mirror
   mirror=$(debian_mirror)
   if [ -n "$mirror" ]; then
-    download_from_debian "$mirror" forky "${packages[@]/%/=0.36.*}" ||
-      download_from_debian "$mirror" trixie "${packages[@]/%/=0.32.*}" || return 1
+    download_from_debian "$mirror" forky "${packages[@]}" ||
+      download_from_debian "$mirror" trixie "${packages[@]}" || return 1
   else
     apt-get download -q "${packages[@]}" || return 1
   fi
@@ -236,7 +235,10 @@ need_schema() {
     (cd "$work" && download_schema) >"$schema.log" 2>&1 || why="${schema#"$root"/}.log says why"
     rm -rf "$work"
   fi
-  [ ! -d "$schema" ] || return 0
+  if [ -d "$schema" ]; then
+    sed -n 's/.*-api 0\.\([0-9]*\).*/the schema is from Kubernetes 1.\1/p' "$schema/versions" >&2
+    return
+  fi
   echo "Kubernetes' schema is missing ($why), so --decode will name only the kind and metadata" \
     "of objects. To add it by hand, put the Go modules api and apimachinery of k8s.io into" \
     "${schema#"$root"/}." >&2

@@ -121,7 +121,7 @@ Result<Document> decode(std::string_view value, const Options& options) {
   }
   if (reading.error) return *std::move(reading.error);
   const std::size_t most = options.document_bytes_max;
-  std::string text = options.format == Format::json ? to_json(root, most) : to_yaml(root, most);
+  std::string text = options.format == Format::json ? to_json(root, most) : to_yaml(root, options);
   if (text.size() > most) {
     return Error{Code::resource_exhausted,
                  "its document is larger than " + std::to_string(most >> 20) + " MiB"};

@@ -2,7 +2,8 @@
 //
 // A document has what is stored, without the defaults that an API server may add when it reads.
 // Any bytes are safe. Documents, warnings, errors and names have no control characters except the
-// documents' line ends. Time and memory are linear in the value's size, and limited.
+// documents' newlines, and tabs with is_for_diff. Time and memory are linear in the value's size,
+// and limited.
 // Thread: any. The functions share no state.
 #pragma once
 
@@ -42,6 +43,9 @@ inline constexpr std::size_t kDocumentBytesMax = std::size_t{64} << 20;
 struct Options {
   Format format = Format::yaml;
   bool shows_managed_fields = false;  // kubectl's --show-managed-fields
+  // kubectl reflows a file with a tab as one quoted string, so one new line moves all later breaks.
+  // With this option, the YAML keeps the lines of every string. It has the same meaning.
+  bool is_for_diff = false;
   // The API server does not store metadata.resourceVersion, but takes the key's mod revision.
   // With 0 the document has none, so it can be compared with others, and applied over them.
   std::int64_t resource_version = 0;

@@ -45,6 +45,7 @@ IMPORT = re.compile(r'^(?:import)?\s*(?:(\w+) )?"k8s\.io/([^"]+)"$', re.M)
 STRUCT = re.compile(r"^type (\w+) struct ?\{(?:\}|(.*?)^\})", re.M | re.S)
 NAMED_TYPE = re.compile(r"^type (\w+) (?:= )?([\w.*\[\]]+)\s*(?://.*)?$", re.M)
 TAGGED_FIELD = re.compile(r"^\s*(?:(\w+)[ \t]+)?([\w.*\[\]]+)[ \t]+`([^`]*)`", re.M)
+INTRODUCED = re.compile(r"APILifecycleIntroduced\(\).*\s+return 1, (\d+)")
 
 Name = tuple[str, str]  # package and type
 
@@ -189,6 +190,16 @@ def array(element: str, name: str, rows: list[str]) -> str:
     return f"constexpr std::array<{element}, {len(rows)}> {name}{{{body}}};\n"
 
 
+def version_of(folder: Path) -> str:
+    """scripts/setup.sh records the version. The modules only say when each type was introduced."""
+    record = folder / "versions"
+    if record.exists() and (found := re.search(r"api 0\.(\d+)", record.read_text("utf-8"))):
+        return f"1.{found[1]}"
+    minors = [int(minor) for path in folder.glob("api/*/*/*prerelease-lifecycle.go")
+              for minor in INTRODUCED.findall(path.read_text("utf-8"))]
+    return f"1.{max(minors)} or later" if minors else ""
+
+
 def main() -> None:
     table, depfile, *folders = map(Path, sys.argv[1:])
     sources = Sources()
@@ -200,7 +211,9 @@ def main() -> None:
         if "v1 Pod" not in sources.kinds:
             sys.exit(f"{folder}/api does not define a Pod. Name another folder in the option "
                      "kubernetes_schema, or none.")
-    table.write_text(Table(sources).text(), encoding="utf-8")
+    version = version_of(folders[0]) if folders else ""
+    table.write_text(Table(sources).text() + f'constexpr char kVersion[] = "{version}";\n',
+                     encoding="utf-8")
     paths = (str(path).replace(" ", "\\ ") for path in sources.files)
     depfile.write_text(f"{table}: {' '.join(paths)}\n", encoding="utf-8")
 

@@ -84,6 +84,11 @@ bool read_int_or_string(std::string_view bytes, Node& out) {
   return true;
 }
 
+std::string schema_note() {
+  if (schema::version().empty()) return {};
+  return " (the built-in schema is from Kubernetes " + std::string{schema::version()} + ")";
+}
+
 class ProtobufReader {
  public:
   ProtobufReader(FieldSets field_sets, Reading& reading)
@@ -145,9 +150,13 @@ class ProtobufReader {
   void add_unknown(WireFields& rest, std::uint32_t end, int depth, Node& object) {
     while (!rest.empty() && rest[0].number < end && reading_.is_ok()) {
       const std::uint32_t number = rest[0].number;
+      const WireFields found = take_number(rest, number);
+      // Kubernetes writes an unset string too. Up to 1.24, all metadata had the empty field 15.
+      if (found.size() == 1 && found[0].type == wire::Type::bytes && found[0].bytes.empty())
+        continue;
       reading_.warn("field " + std::to_string(number) + " of " + place() +
-                    " is not in this build's schema, and is shown by its number");
-      add_by_numbers(take_number(rest, number), depth, reading_, object);
+                    " is not in this build's schema, and is shown by its number" + schema_note());
+      add_by_numbers(found, depth, reading_, object);
     }
   }
 
@@ -298,7 +307,8 @@ std::string unknown_kind_warning(const Envelope& envelope) {
   return "kind " + printable_name(envelope.kind) + " of " + printable_name(envelope.api_version) +
          " is shown by its field numbers, because " +
          (schema::has_kinds() ? "it is not in this build's schema"
-                              : "this program was built without Kubernetes' schema");
+                              : "this program was built without Kubernetes' schema") +
+         schema_note();
 }
 
 }  // namespace

@@ -13,7 +13,8 @@ struct Kind {
   MessageId message;
 };
 
-// Defines kNames, kFields, kFirstFields (for each message, and the end) and kKinds (sorted).
+// Defines kVersion, kNames, kFields, kFirstFields (for each message, and the end) and kKinds
+// (sorted).
 #include "common/kube/schema_table.h"
 
 std::string_view name_of(const Kind& kind) {
@@ -35,6 +36,10 @@ std::optional<MessageId> find_kind(std::string_view api_version, std::string_vie
   const auto* found = std::ranges::lower_bound(kKinds, std::string_view{name}, {}, name_of);
   if (found == kKinds.end() || name_of(*found) != name) return {};
   return found->message;
+}
+
+std::string_view version() {
+  return kVersion;
 }
 
 bool has_kinds() {

@@ -52,5 +52,7 @@ struct Field {
 inline constexpr MessageId kAnyObject = 0;
 // False if the build had no schema, and so knows no kind.
 [[nodiscard]] bool has_kinds();
+// The release of Kubernetes, such as "1.36". Empty if it is unknown.
+[[nodiscard]] std::string_view version();
 
 }  // namespace quorate::kube::schema

@@ -121,6 +121,16 @@ YamlStyle yaml_style_of(std::string_view text) {
   return needs_quotes ? YamlStyle::single_quoted : YamlStyle::plain;
 }
 
+bool fits_yaml_block(std::string_view text) {
+  if (text.find('\n') == std::string_view::npos) return false;
+  for (; !text.empty(); text.remove_prefix(utf8_length(text))) {
+    const char32_t code = utf8_character(text);
+    if (code != '\n' && code != '\t' && is_escaped_in_yaml(code) && !is_printable(code))
+      return false;
+  }
+  return true;
+}
+
 bool is_yaml_key_before(std::string_view a, std::string_view b) {
   std::size_t at = 0;
   while (at < a.size() && at < b.size() && a[at] == b[at]) ++at;

@@ -19,7 +19,8 @@ constexpr std::size_t kNeverFold = SIZE_MAX;  // in place of an indent
 
 class YamlWriter {
  public:
-  explicit YamlWriter(std::size_t bytes_max) : bytes_max_{bytes_max} {}
+  explicit YamlWriter(const Options& options)
+      : bytes_max_{options.document_bytes_max}, keeps_lines_{options.is_for_diff} {}
 
   std::string write(const Node& root) && {
     write_item(root, 0);
@@ -118,7 +119,9 @@ class YamlWriter {
 
   void write_string(std::string_view text, std::size_t indent) {
     const YamlStyle style = yaml_style_of(text);
-    if (style == YamlStyle::block) return write_block(text, indent);
+    if (style == YamlStyle::block || (keeps_lines_ && fits_yaml_block(text))) {
+      return write_block(text, indent);
+    }
     if (style == YamlStyle::plain) {
       const auto is_simple = [](unsigned char c) { return c != ' ' && c < 0x80; };
       if (!std::all_of(text.begin(), text.end(), is_simple)) {
@@ -148,6 +151,11 @@ class YamlWriter {
         at += character.size() - 1;
       } else if (has_escapes && (c < ' ' || c == 0x7f || c == '"' || c == '\\')) {
         write_escape(static_cast<char32_t>(c));
+        if (keeps_lines_ && c == '\n' && at + 1 < text.size()) {
+          out_ += '\\';  // an escaped line break adds nothing to the string
+          begin_line(indent);
+          if (text[at + 1] == ' ') out_ += '\\';
+        }
       } else {
         if (c == '\'' && style == YamlStyle::single_quoted) out_ += c;
         out_ += c;
@@ -178,7 +186,7 @@ class YamlWriter {
   }
 
   void write_block(std::string_view text, std::size_t indent) {
-    out_ += text[0] == ' ' || text[0] == '\n' ? "|2" : "|";
+    out_ += text[0] == ' ' || text[0] == '\t' || text[0] == '\n' ? "|2" : "|";
     if (!text.ends_with('\n')) out_ += '-';
     if (text == "\n" || text.ends_with("\n\n")) out_ += '+';
     out_ += '\n';
@@ -191,14 +199,15 @@ class YamlWriter {
   }
 
   std::size_t bytes_max_;
+  bool keeps_lines_;
   std::string out_;
   std::size_t line_begin_ = 0;
 };
 
 }  // namespace
 
-std::string to_yaml(const Node& root, std::size_t bytes_max) {
-  return YamlWriter{bytes_max}.write(root);
+std::string to_yaml(const Node& root, const Options& options) {
+  return YamlWriter{options}.write(root);
 }
 
 }  // namespace quorate::kube

@@ -1,5 +1,6 @@
 #include "ctl/v3/output/decoding.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <ostream>
 #include <unistd.h>
@@ -7,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
+#include "common/text/utf8.h"
 #include "ctl/shell/environment.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/terminal.h"
@@ -15,6 +17,7 @@ namespace quorate::ctl::v3 {
 namespace {
 
 constexpr std::size_t kDistinctWarningsMax = 1000;
+constexpr std::string_view kRegistry = "/registry/";
 
 // Two ways to save and put back an object also spoil its first bytes. Returns null for other
 // values.
@@ -31,6 +34,35 @@ const char* spoilage_of(std::string_view value) {
     }
   }
   return nullptr;
+}
+
+// For a value that begins like no object. Under Kubernetes' default prefix, any binary value or
+// remnant of an object's JSON counts. Elsewhere, the rest of the envelope must prove it.
+bool is_corrupt_object(std::string_view key, std::string_view value) {
+  if (!key.starts_with(kRegistry)) {
+    return value.size() > 4 && value[4] == '\n' &&
+           kube::is_intact_envelope(std::string{"k8s\0", 4}.append(value.substr(4)));
+  }
+  const auto is_control = [](unsigned char c) { return c < '\t' || (c > '\r' && c < ' '); };
+  const auto has = [&](std::string_view part) {
+    return value.find(part) != std::string_view::npos;
+  };
+  return !is_utf8(value) || std::ranges::any_of(value, is_control) || has(R"("kind":)") ||
+         has(R"("metadata":)");
+}
+
+// Other programs also store CBOR, and nothing shows where ciphertext ends.
+bool has_checkable_end(std::string_view value) {
+  if (!kube::is_binary(value)) return false;
+  const kube::Form form = kube::form_of(value);
+  return form == kube::Form::protobuf ||
+         (form == kube::Form::cbor && value.find("apiVersion") != std::string_view::npos);
+}
+
+bool is_whole_object(std::string_view value) {
+  if (kube::form_of(value) != kube::Form::cbor) return kube::is_intact_envelope(value);
+  const auto decoded = kube::decode(value);
+  return decoded || decoded.error().code != Code::data_loss;
 }
 
 // Scripts for etcdctl check encryption at rest by searching the stored bytes for a password, often
@@ -53,8 +85,17 @@ void Decoder::warn_once(std::string_view key, const std::string& warning) {
 
 std::optional<std::string> Decoder::document(std::string_view key, std::string_view value,
                                              std::int64_t revision) {
-  const char* const spoilage = is_on() ? spoilage_of(value) : nullptr;
-  if (spoilage == nullptr && !takes(value)) return std::nullopt;
+  options_.is_for_diff = true;
+  return decode(key, value, revision);
+}
+
+std::optional<std::string> Decoder::decode(std::string_view key, std::string_view value,
+                                           std::int64_t revision) {
+  const char* spoilage = is_on() ? spoilage_of(value) : nullptr;
+  if (spoilage == nullptr && !takes(value)) {
+    if (mode_ != Mode::asked || !is_corrupt_object(key, value)) return std::nullopt;
+    spoilage = "it is not a Kubernetes object, or its first bytes are corrupt";
+  }
   if (mode_ == Mode::terminal && !may_decode_unasked()) {
     if (wants_notes(*err_)) *err_ << "`get --decode` shows Kubernetes' objects as YAML.\n";
     mode_ = Mode::off;
@@ -80,7 +121,8 @@ std::optional<std::string> Decoder::document(std::string_view key, std::string_v
 
 void Decoder::replace_value(mvccpb::KeyValue& kv) {
   const std::int64_t broken_before = broken_count_;
-  auto text = document(kv.key(), kv.value(), kv.mod_revision());
+  options_.is_for_diff = false;
+  auto text = decode(kv.key(), kv.value(), kv.mod_revision());
   if (broken_count_ > broken_before) {
     kv.set_value(mode_ == Mode::asked ? std::string{} : go_quoted(kv.value()));
     return;
@@ -89,7 +131,7 @@ void Decoder::replace_value(mvccpb::KeyValue& kv) {
   if (text) {
     text->pop_back();  // the printer ends the line
     kv.set_value(std::move(*text));
-  } else if (mode_ == Mode::asked && kv.version() > 0 && kv.key().starts_with("/registry/")) {
+  } else if (mode_ == Mode::asked && kv.version() > 0 && kv.key().starts_with(kRegistry)) {
     *err_ << fmt::format("Warning: {} is not a Kubernetes object\n", go_quoted(kv.key()));
   }
   if (is_separating_ && was_document_ && (is_document || *was_document_)) {
@@ -177,11 +219,10 @@ Status check_envelope(std::string_view value, std::ostream& err) {
     err << "Warning: Kubernetes cannot read this value: " << spoilage
         << ". Save it with `get --raw`, and store it with `put --file`.\n";
   }
-  const bool is_protobuf = kube::is_binary(value) && kube::form_of(value) == kube::Form::protobuf;
-  if (!is_protobuf || kube::is_intact_envelope(value)) return {};
+  if (!has_checkable_end(value) || is_whole_object(value)) return {};
   for (const std::string_view end : {"\n", "\r\n"}) {
     if (!value.ends_with(end)) continue;
-    if (!kube::is_intact_envelope(value.substr(0, value.size() - end.size()))) continue;
+    if (!is_whole_object(value.substr(0, value.size() - end.size()))) continue;
     return Error{
         Code::invalid_argument,
         fmt::format("the value is a Kubernetes object and a line end, so Kubernetes could no "

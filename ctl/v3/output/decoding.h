@@ -30,7 +30,7 @@ class Decoder {
   // For output without keys, in which YAML needs "---" between documents.
   void separate_documents() { is_separating_ = options_.format == kube::Format::yaml; }
 
-  // Nothing if the value is broken, or is not to be decoded.
+  // In the layout for a diff. Nothing if the value is broken, or is not to be decoded.
   std::optional<std::string> document(std::string_view key, std::string_view value,
                                       std::int64_t revision);
   // Puts the text for the simple printer in the place of the value.
@@ -42,6 +42,8 @@ class Decoder {
 
  private:
   [[nodiscard]] bool takes(std::string_view value) const;
+  std::optional<std::string> decode(std::string_view key, std::string_view value,
+                                    std::int64_t revision);
   void warn_once(std::string_view key, const std::string& warning);
 
   Mode mode_;
@@ -76,8 +78,8 @@ class DecodeFlags {
   bool shows_managed_fields_ = false;
 };
 
-// For a value that is about to be stored. Fails if it is Kubernetes' protobuf and a line end, and
-// warns on `err` if its envelope is broken in another way.
+// For a value that is about to be stored. Fails if it is a binary Kubernetes object and a newline,
+// and warns on `err` if its envelope is broken in another way.
 Status check_envelope(std::string_view value, std::ostream& err);
 
 }  // namespace quorate::ctl::v3

@@ -54,6 +54,27 @@ class Setup(unittest.TestCase):
         self.assertIn("Unable to locate package", apt.stderr.read())
         self.assertEqual(apt.wait(), 1)
 
+    def test_the_newest_schema_is_taken_and_named(self):
+        if not shutil.which("dpkg-deb"):
+            self.skipTest("needs dpkg")
+        script = r"""
+            . scripts/setup.sh
+            debian_mirror() { echo mirror; }
+            download_from_debian() {
+              local version=${!2}
+              [[ -n $version && ($3 != *=* || $version == ${3#*=}) ]] || return 1
+              mkdir -p -m 755 p/{DEBIAN,usr/share/{doc/api,gocode/src/k8s.io}}
+              touch p/usr/share/doc/api/copyright
+              printf 'Package: k8s-api\nVersion: %s\nArchitecture: all\n' $version >p/DEBIAN/control
+              dpkg-deb --build p api.deb
+            }
+            mkdir -p build; rm -rf "$schema"; need_schema"""
+        for forky, expected in (("0.37.1-1", "1.37"), ("", "1.32")):
+            said = subprocess.check_output(
+                ["bash", "-ec", script, self.folder / "scripts/run"], cwd=self.folder, text=True,
+                stderr=subprocess.STDOUT, env={**os.environ, "forky": forky, "trixie": "0.32.3-1"})
+            self.assertIn(f"the schema is from Kubernetes {expected}\n", said)
+
     def test_without_apt_the_script_names_the_libraries_as_the_manual_does(self):
         tools = self.folder / "bin"
         tools.mkdir()

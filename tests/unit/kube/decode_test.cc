@@ -64,8 +64,22 @@ TEST_CASE("an unknown field is shown by its number, even a zero") {
     - x
     - "y"
 )"));
-  CHECK(decode(value)->warnings.back() ==
-        "field 93 of metadata is not in this build's schema, and is shown by its number");
+  CHECK(decode(value)->warnings.back().starts_with(
+      "field 93 of metadata is not in this build's schema, and is shown by its number"));
+}
+
+TEST_CASE("the empty field 15 of Kubernetes 1.24 is left out") {
+  const auto old = decode(config_map(field(15, "")));
+  CHECK(old->text == decode(config_map(""))->text);
+  CHECK(old->warnings == decode(config_map(""))->warnings);
+  CHECK(shows(config_map(field(15, "east")), "\"15\": east"));
+}
+
+TEST_CASE("the warning about an unknown field or kind names the schema's version") {
+  if (!schema::has_kinds()) return;
+  for (const auto& value : {config_map(field(90, "text")), envelope("a/v1", "New", "")}) {
+    CHECK(decode(value)->warnings.back().find("is from Kubernetes 1.") != std::string::npos);
+  }
 }
 
 TEST_CASE("an unknown kind keeps a first field that is not metadata") {

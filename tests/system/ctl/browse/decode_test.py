@@ -7,6 +7,7 @@ import os
 import subprocess
 from pathlib import Path
 
+import yaml
 from browse_case import BrowseCase, Terminal
 from edit_test import EditorCase
 from support.cases.shared_server import main
@@ -15,6 +16,10 @@ from support.ctl import CTL, run_ctl
 SAMPLES = json.loads((Path(__file__).parents[3] / "unit/kube/samples.json")
                      .read_text(encoding="utf-8"))
 KEY = "/registry/things/default/a"
+
+
+def sample(name):
+    return base64.b64decode(SAMPLES[name]["value"])
 
 
 def field(number, data):
@@ -96,6 +101,19 @@ class Get(BrowseCase):
         self.assertEqual([key for key in keys if f'decode "{key}"' in done.stderr],
                          [keys[1], keys[-2]])
 
+    def test_an_object_whose_first_bytes_are_corrupt_is_broken(self):
+        def complaint(key):
+            return self.run_ctl("get", key, "--decode", status=1).stderr
+
+        for value in (thing("red"), sample("widgets"), sample("widgets-cbor"), sample("encrypted")):
+            for begin in (b"X", bytes(16)):
+                self.put(KEY, begin + value[len(begin):])
+                self.assertIn(f'decode "{KEY}"', complaint(KEY))
+        self.put("/kubernetes.io/a", b"X" + thing("red")[1:])
+        self.assertIn("first bytes", complaint("/kubernetes.io/a"))
+        self.put("other", bytes(16))
+        self.run_ctl("get", "other", "--decode", status=0)
+
     def test_an_empty_value_is_named(self):
         self.put(KEY, b"")
         self.assertIn("is not a Kubernetes object", self.run_ctl("get", KEY, "--decode").stderr)
@@ -120,7 +138,7 @@ class Get(BrowseCase):
         self.assertIn("omit the variable ETCDCTL_WRITE_OUT", done.stderr)
 
     def test_a_warning_stands_once(self):
-        self.put_all(["k/a", "k/b"], base64.b64decode(SAMPLES["encrypted"]["value"]))
+        self.put_all(["k/a", "k/b"], sample("encrypted"))
         done = self.run_ctl("get", "k/", "--prefix", "--decode")
         self.assertEqual(done.stdout.count("k8s:enc:aescbc:v1:key1:"), 2)
         self.assertEqual(done.stderr.count("is encrypted"), 1)
@@ -195,6 +213,26 @@ class Changes(BrowseCase):
             self.assertIn("+     colour: blue", self.terminal(*words).finish()[1])
             self.assertNotIn("colour: blue", self.run_ctl(*words).stdout)
 
+    def test_one_new_line_of_a_file_is_one_changed_line(self):
+        for form, added in (("\tpass {};\n", "\tdeny;\n"), ("  pass {};\r\n", "deny;\r\n"),
+                            ("pass {};\n", "\tdeny \U0001f600; \n")):
+            with self.subTest(form):
+                lines = [form.format(number) for number in range(200)]
+                first = self.put(KEY, thing("".join(lines)))
+                self.put(KEY, thing("".join([*lines[:3], added, *lines[3:]])))
+                for words in (["history", KEY, "--limit=1"], ["diff", "--from-revision", first]):
+                    shown = self.run_ctl(*words, "--decode").stdout.splitlines()
+                    self.assertEqual(["deny" in line for line in shown if line[0] in "+-"], [True])
+
+    def test_the_layout_of_a_diff_has_the_same_meaning(self):
+        for number, text in enumerate(("\ta\n b \n", "a\n \n\n", " a\r\n  b\n\n\tc\n ", "a\nb ")):
+            self.put(f"new{number}", thing(text))
+            shown = self.run_ctl("history", f"new{number}", "--decode").stdout.splitlines()
+            # A line that ends with a blank is shown in quotes.
+            found = yaml.safe_load("\n".join(json.loads(line) if line[2:3] == '"' else line[2:]
+                                             for line in shown if not line[:1].strip()))
+            self.assertEqual(found["metadata"]["labels"]["colour"], text)
+
     def test_a_broken_version_is_named(self):
         broken = self.put(KEY, thing("red") + b"\n")
         for words in (["history", KEY], ["diff", "--from-revision", self.first]):
@@ -213,6 +251,7 @@ class Store(EditorCase):
         for end in (b"\n", b"\r\n"):
             self.assertIn("get --raw", self.put_input(thing("blue") + end, status=1))
             self.assertIn("get --raw", self.put_input(thing("blue") + end, "--file=-", status=1))
+            self.assertIn("get --raw", self.put_input(sample("widgets-cbor") + end, status=1))
             self.editor_saves(thing("blue") + end)
             self.assertIn("get --raw", self.refusal("edit", "--raw", KEY))
         self.assertEqual(self.stored(), {KEY.encode(): (thing("red"), 0)})
@@ -230,6 +269,7 @@ class Store(EditorCase):
     def test_other_values_are_stored(self):
         ends_in_line_end = thing("red")[:-2] + field(4, b"\n")
         for value, warns in ((thing("red"), False), (ends_in_line_end, False),
+                             (sample("widgets-cbor"), False), (b"\xd9\xd9\xf7\x01\n", False),
                              (b"k8s:enc:a:v1:b:\n", False), (thing("red")[:-9] + b"\n", True)):
             self.assertEqual("Warning" in self.put_input(value, status=0), warns)
             self.assertEqual(self.stored(), {KEY.encode(): (value, 0)})

@@ -183,6 +183,25 @@ paths:
           description: The methods and headers that a page may use.
         "403": {$ref: "#/components/responses/Forbidden"}
 
+  /v3/maintenance/snapshot:
+    get:
+      operationId: snapshot
+      summary: Download a snapshot of the whole store
+      description: With authentication, this needs the root role.
+      responses:
+        "200":
+          description: >-
+            The file that `quoratectl snapshot save` writes. A transfer that fails ends before
+            Content-Length is reached.
+          content:
+            application/octet-stream: {}
+        "400":
+          description: The request has a parameter, or tries to resume a download with Range.
+          content: *problem
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/Other"}
+
 components:
   securitySchemes:
     basic: {type: http, scheme: basic}
@@ -300,7 +319,7 @@ components:
       headers: *key_headers
       content: *problem
     BrokenObject:
-      description: With decode, the value is an object of Kubernetes, but broken or too large.
+      description: With decode, the value is a Kubernetes object, but broken or too large.
       headers: *key_headers
       content: *problem
     Other:

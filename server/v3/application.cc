@@ -28,7 +28,7 @@ namespace {
 // content type decides.
 bool is_grpc(const net::RequestHead& head) {
   if (head.version != net::HttpVersion::http2) return false;
-  if (!head.peer->is_tls && !plain::is_route(head.path)) return true;
+  if (!head.peer->is_tls && !plain::is_route(head)) return true;
   return head.headers->find("content-type").find("application/grpc") != std::string_view::npos;
 }
 
@@ -45,9 +45,9 @@ bool is_write(const net::RequestHead& head) {
 // A valid token or certificate gives its connection precedence before the body has arrived.
 void note_credentials(const Services& services, const net::RequestHead& head, net::Holder& holder) {
   if (!services.replica.access().is_on() || holder.is_authenticated()) return;
-  const auto who = caller_of(services, is_grpc(head)                ? grpc_context_of(head)
-                                       : plain::is_route(head.path) ? plain::call_context_of(head)
-                                                                    : gateway_context(head));
+  const auto who = caller_of(services, is_grpc(head)           ? grpc_context_of(head)
+                                       : plain::is_route(head) ? plain::call_context_of(head)
+                                                               : gateway_context(head));
   if (who && !who->is_nobody()) holder.set_authenticated();
 }
 
@@ -59,7 +59,7 @@ bool is_served_while_starting(std::string_view path) {
 void audit_refusal(const Services& services, const net::RequestHead& head, std::string_view why) {
   if (services.auditor == nullptr) return;
   CallContext caller = gateway_context(head);
-  if (plain::is_route(head.path)) caller.way = "kv";
+  if (plain::is_route(head)) caller.way = "kv";
   if (head.path.starts_with("/v2/")) caller.way = "v2";
   services.auditor->refused(caller, {.operation = "request", .path = head.path, .error = why});
 }
@@ -128,7 +128,7 @@ net::ResponderPtr Application::route(const net::RequestHead& head, net::Exchange
     return open_misdirected(std::move(exchange), head.authority);
   }
   // These routes have their own rules for other origins, and their paths must not be cleaned.
-  if (plain::is_route(head.path)) {
+  if (plain::is_route(head)) {
     return plain::open_route(context_, policy_, head, std::move(exchange));
   }
   // "OPTIONS *" asks about the server, not about a resource, so it gets no CORS headers.

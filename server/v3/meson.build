@@ -78,6 +78,7 @@ v3_lib = static_library(
   'plain/request.cc',
   'plain/response.cc',
   'plain/routes.cc',
+  'plain/snapshot.cc',
   'plain/watch.cc',
   'plain/write.cc',
   include_directories : root_inc,

@@ -179,6 +179,7 @@ process_tests = {
   'plain/http_decode' : {},
   'plain/http_events' : {},
   'plain/http_keys' : {},
+  'plain/http_snapshot' : {'args' : with_ctl},
   'plain/openapi' : {},
   'request_fields' : {},
   'healing/etcd_proxies' : {},

@@ -47,6 +47,7 @@ class Http1Exchange final : public Exchange {
   TimerWheel& timers_;
   HolderPtr holder_;
   bool is_begun_ = false;
+  bool is_chunked_ = false;
 };
 
 class Http1Session final : public Session, public Http1Events {
@@ -526,13 +527,17 @@ void Http1Exchange::begin(int status, const HeaderLines& headers) {
   ENSURE(!is_begun_);
   is_begun_ = true;
   session_->begin_stream();
-  session_->head(status, headers, session_->is_http10() ? "" : "Transfer-Encoding: chunked\r\n");
+  // A caller that states the length must write exactly that many bytes, or call reset().
+  const bool has_length =
+      std::ranges::count(headers, std::string_view{"content-length"}, &HeaderLine::name) > 0;
+  is_chunked_ = !session_->is_http10() && !has_length;
+  session_->head(status, headers, is_chunked_ ? "Transfer-Encoding: chunked\r\n" : "");
 }
 
 void Http1Exchange::write(std::string chunk) {
   if (!is_open() || chunk.empty()) return;
   ENSURE(is_begun_);
-  if (session_->is_http10() || session_->is_raw()) return session_->body(std::move(chunk));
+  if (!is_chunked_) return session_->body(std::move(chunk));
   std::array<char, 20> size;
   char* at = std::to_chars(size.data(), size.data() + 16, chunk.size(), 16).ptr;
   *at++ = '\r';
@@ -545,7 +550,7 @@ void Http1Exchange::write(std::string chunk) {
 void Http1Exchange::finish(const HeaderLines& trailers) {
   if (!is_open()) return;
   ENSURE(is_begun_);
-  if (!session_->is_http10() && !session_->is_raw()) {
+  if (is_chunked_) {
     std::string end;
     append_fields(trailers, Appender{end} << "0\r\n");
     end += "\r\n";

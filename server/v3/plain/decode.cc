@@ -85,8 +85,9 @@ class BodyDecoding final : public Operation {
   void decode(Share share) {
     if (!response_.exchange()->is_open()) return;
     const std::size_t bytes = decoding_bytes(body_.size());
-    const auto options =
-        within_budget({.shows_managed_fields = request_.shows_managed_fields}, services());
+    const auto options = within_budget({.shows_managed_fields = request_.shows_managed_fields,
+                                        .is_for_diff = request_.is_for_diff},
+                                       services());
     run_decoder(
         services(), response_.exchange()->holder(), std::move(share), bytes,
         [value = std::move(body_), options]() -> Result<std::string> {

@@ -235,6 +235,8 @@ net::ResponderPtr open_operation(Accepted&& accepted) {
       return open_event_stream(std::move(accepted));
     case Action::decode_body:
       return open_body_decoding(std::move(accepted));
+    case Action::snapshot:
+      return open_snapshot_download(std::move(accepted));
     case Action::put:
     case Action::remove:
       break;

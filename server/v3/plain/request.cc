@@ -266,6 +266,20 @@ Result<Request> parse_request(Verb verb, const net::RequestHead& head) {
   return request;
 }
 
+// Range cannot be ignored: wget would skip the bytes that it has, and append the rest of another
+// snapshot. Status 416 would tell curl and wget that their file is complete.
+Result<Request> parse_snapshot_request(const net::RequestHead& head) {
+  if (!head.query.empty()) return invalid("a snapshot takes no parameters");
+  if (const auto range = head.headers->find("range"); !range.empty() && range != "bytes=0-") {
+    return invalid(
+        "each request takes a new snapshot, so a download cannot resume; delete the partial file, "
+        "and start again");
+  }
+  Request request;
+  request.action = Action::snapshot;
+  return request;
+}
+
 std::string target_of_page(const Request& page) {
   constexpr std::string_view kReadable = "-_~./";
   std::string target{kPathPrefix};

@@ -18,7 +18,7 @@ namespace quorate::v3::plain {
 enum class Verb : std::uint8_t { get, head, put, remove };
 [[nodiscard]] std::optional<Verb> verb_of(std::string_view method);
 
-enum class Action : std::uint8_t { read, list, watch, put, remove, decode_body };
+enum class Action : std::uint8_t { read, list, watch, put, remove, decode_body, snapshot };
 
 inline constexpr std::int64_t kPageKeysDefault = 1000;
 
@@ -32,6 +32,7 @@ struct Request {
   bool is_serializable = false;
   bool is_decoded = false;
   bool shows_managed_fields = false;  // only for Action::decode_body
+  bool is_for_diff = false;           // the same
   mvcc::Values values = mvcc::Values::with;
   std::int64_t limit = kPageKeysDefault;
   std::int64_t batch = 0;  // lowers the limit after a page of large values; 0: it does not
@@ -53,6 +54,7 @@ struct Request {
 
 // The error's message is meant for the client.
 [[nodiscard]] Result<Request> parse_request(Verb verb, const net::RequestHead& head);
+[[nodiscard]] Result<Request> parse_snapshot_request(const net::RequestHead& head);
 
 // The path and query that parse_request() reads as this listing. They need no escapes in JSON.
 [[nodiscard]] std::string target_of_page(const Request& page);

@@ -52,4 +52,15 @@ void Response::begin_events() {
   exchange_->begin(200, lines);
 }
 
+void Response::begin_snapshot(std::uint64_t bytes) {
+  if (std::exchange(is_begun_, true)) return;
+  const std::string length = std::to_string(bytes);
+  net::HeaderLines lines{{"content-type", "application/octet-stream"},
+                         {"content-length", length},
+                         {"content-disposition", R"(attachment; filename="snapshot.db")"},
+                         {"accept-ranges", "none"}};
+  add_common(lines);
+  exchange_->begin(200, lines);
+}
+
 }  // namespace quorate::v3::plain

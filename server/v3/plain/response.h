@@ -2,6 +2,7 @@
 // embedding or caching it.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "server/net/http.h"
@@ -22,6 +23,8 @@ class Response {
   void refuse(const Problem& problem, net::HeaderLines lines = {});
   // Begins a response of server-sent events. Write them to exchange().
   void begin_events();
+  // The length reveals a broken transfer even over HTTP/1.0, which nginx speaks to its upstream.
+  void begin_snapshot(std::uint64_t bytes);
 
   // HTTP/2 resets a stream whose response ends before its request. curl 7.88 then reports a framing
   // error instead of the response.

@@ -3,6 +3,8 @@
 #include <string>
 #include <utility>
 
+#include "server/net/websocket/websocket.h"
+#include "server/v3/gateway/gateway_call.h"
 #include "server/v3/plain/operation.h"
 #include "server/v3/plain/origin.h"
 #include "server/v3/rpc/audit.h"
@@ -65,7 +67,17 @@ class Preflight final : public net::Responder {
   Response response_;
 };
 
+bool is_snapshot_download(const net::RequestHead& head) {
+  return head.method == "GET" && is_gateway_path(head.path) &&
+         head.path.substr(head.path.find('/', 1)) == kSnapshotMethod &&
+         !net::asks_for_websocket(head);
+}
+
 }  // namespace
+
+bool is_route(const net::RequestHead& head) {
+  return is_route(head.path) || is_snapshot_download(head);
+}
 
 net::ResponderPtr open_route(const GrpcContext& context, const http::Policy& policy,
                              const net::RequestHead& head, net::ExchangePtr exchange) {
@@ -79,7 +91,10 @@ net::ResponderPtr open_route(const GrpcContext& context, const http::Policy& pol
     return new Refusal{
         std::move(response), {status, std::move(message)}, context.message_bytes_max};
   };
+  const bool is_snapshot = is_snapshot_download(head);
   if (!policy.has_gateway) {
+    if (is_snapshot)
+      return refuse(404, "this server has disabled /v3/ with --enable-grpc-gateway=false");
     return refuse(404, "this server has disabled /kv/ with --enable-grpc-gateway=false");
   }
   // It reads no key, so the sender does not matter.
@@ -87,16 +102,20 @@ net::ResponderPtr open_route(const GrpcContext& context, const http::Policy& pol
     if (head.method != "POST") return refuse(404, "this route is only for the console");
     Request request;
     request.action = Action::decode_body;
-    request.shows_managed_fields = head.query == "managed_fields";
+    request.shows_managed_fields = head.query.ends_with("managed_fields");
+    request.is_for_diff = head.query.starts_with("diff");
     return open_operation({context, head, std::move(request), std::move(response)});
   }
+  const auto refuse_browser = [&](const std::string& rule) {
+    return refuse(403, is_snapshot ? "a snapshot follows the rules of /kv/: " + rule : rule);
+  };
   if (sender == Sender::other_site) {
-    return refuse(403, "a page from another site may use /kv/ only if --cors names its origin");
+    return refuse_browser("a page from another site may use /kv/ only if --cors names its origin");
   }
   if (sender == Sender::unknown_host) {
-    return refuse(403,
-                  "without TLS, a browser may use /kv/ only at an IP address, at localhost, or at "
-                  "a name in --host-whitelist");
+    return refuse_browser(
+        "without TLS, a browser may use /kv/ only at an IP address, at localhost, or at "
+        "a name in --host-whitelist");
   }
   if (head.method == "OPTIONS") return new Preflight{std::move(response)};
   const auto verb = verb_of(head.method);
@@ -109,7 +128,7 @@ net::ResponderPtr open_route(const GrpcContext& context, const http::Policy& pol
   if (!coding.empty() && coding != "identity") {
     return refuse(415, "the server stores the body as it is; send it without Content-Encoding");
   }
-  auto request = parse_request(*verb, head);
+  auto request = is_snapshot ? parse_snapshot_request(head) : parse_request(*verb, head);
   if (!request) return refuse(400, request.error().message);
   return open_operation({context, head, *std::move(request), std::move(response)});
 }

@@ -15,13 +15,18 @@ namespace quorate::v3::plain {
 inline constexpr std::string_view kPathPrefix = "/kv/";
 // The console's own route (decode.cc). It lies below /v3/, which the console's proxies forward.
 inline constexpr std::string_view kDecodePath = "/v3/ui/decode";
+// Below the gateway's prefixes.
+inline constexpr std::string_view kSnapshotMethod = "/maintenance/snapshot";
 
 // Pass the path as the client sent it: "//", "." and ".." are parts of a key.
 [[nodiscard]] inline bool is_route(std::string_view path) {
   return path.starts_with(kPathPrefix) || path == kDecodePath;
 }
 
-// Requires: is_route(head.path). `exchange` must add no CORS headers.
+// Also true for the download of a snapshot, whose path belongs to the gateway for other methods.
+[[nodiscard]] bool is_route(const net::RequestHead& head);
+
+// Requires: is_route(head). `exchange` must add no CORS headers.
 [[nodiscard]] net::ResponderPtr open_route(const GrpcContext& context, const http::Policy& policy,
                                            const net::RequestHead& head, net::ExchangePtr exchange);
 

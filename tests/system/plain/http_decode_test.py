@@ -97,6 +97,8 @@ class DecodeTest(MemberCase):
         yaml = "".join(line for line in lines if "resourceVersion" not in line)
         self.assertEqual(ask(WIDGET), {"yaml": yaml, "warnings": []})
         self.assertIn("managedFields:", ask(WIDGET, "?managed_fields")["yaml"])
+        file = rb'{"apiVersion":"v1","kind":"A","file":"a\n\tb\n"}'
+        self.assertIn("file: |\n  a\n  \tb\n", ask(file, "?diff&managed_fields")["yaml"])
         self.assertEqual((ask(b"text"), list(ask(WIDGET[:-9]))), ({}, ["problem"]))
         self.assertEqual(request(self.server, "GET", CONSOLE).status, 404)
 

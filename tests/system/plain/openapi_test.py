@@ -112,6 +112,17 @@ class OpenApiTest(MemberCase):
         self.assertEqual(self.seen, {(method, status) for method, operation in OPERATIONS.items()
                                      for status in operation["responses"] if status != "default"})
 
+    def test_each_response_of_a_snapshot_occurs(self):
+        path = "/v3/maintenance/snapshot"
+        replies = [request(self.server, "GET", path), request(self.server, "GET", path + "?x")]
+        enable_v3(self.server)
+        replies += [request(self.server, "GET", path, authorization=login)
+                    for login in ("", basic("ann", "pw"))]
+        described = DOCUMENT["paths"][path]["get"]["responses"]
+        self.assertEqual([(str(each.status), each.headers["content-type"]) for each in replies],
+                         [(status, *resolved(each)["content"])
+                          for status, each in described.items() if status != "default"])
+
     def test_events_fit(self):
         with watching(self.server, "/kv/?watch") as stream:
             put(self.server, "/kv/a?ttl=60", b"1")

@@ -32,7 +32,7 @@ export async function decodedDiff(before, after) {
   if (before === after || values.some((value) => value && !mayBeObject(value))) {
     return diff(before, after);
   }
-  for (const query of ['', '?managed_fields']) {
+  for (const query of ['?diff', '?diff&managed_fields']) {
     const [left, right] = await Promise.all(values.map((value) => decode(value, query)));
     if ((before && !left.yaml) || (after && !right.yaml)) break;
     if (left.yaml !== right.yaml) return diff(left.yaml, right.yaml, 'YAML');

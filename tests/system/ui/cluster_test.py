@@ -124,7 +124,7 @@ class Setup(ConsoleCase):
         other = next(member for member in self.members if member is not self.member)
         self.put("key")
         other.stop()
-        other.environment = {"QUORATE_IMAGE_DATA_DIR": other.directory, "ETCD_ROOT_PASSWORD": "x"}
+        other.environment = {"QUORATE_IMAGE_DATA_DIR": "/image", "ETCD_ROOT_PASSWORD": "x"}
         other.start()
         os.rename(other.directory, f"{other.directory}.moved")
         self.open("cluster")

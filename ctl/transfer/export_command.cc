@@ -255,8 +255,9 @@ of a name that shells reject, and of a value that needs backslash escapes.
 
 Without --format, a new file with another format's extension, such as keys.csv, gets JSON lines
 and a warning. So does a name like etcd.env.bak, if the file holds records, or is new and the
-keys do not fit. dotenv's own names, such as .env.local, always get settings. Plain text without
-a known structure is replaced with a warning, and so is a byte-order mark.)";
+keys do not fit. dotenv's own names, such as .env.local, always get settings.
+
+`export` warns if it overwrites an unrecognised text file, or a file with a byte-order mark.)";
 
 class Export final : public v3::ClientCommand {
  public:

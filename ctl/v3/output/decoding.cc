@@ -160,12 +160,11 @@ Outcome<> Decoder::finish() const {
 }
 
 DecodeFlags::DecodeFlags(Command& command) : command_{command} {
-  command.add_flag(
-      {.name = "decode",
-       .help = "show Kubernetes' objects as YAML, or with =json as JSON; =false: not even on a "
-               "terminal",
-       .set = [this](std::string_view text) { return set(text); },
-       .text = [this] { return std::string{format_ ? "true" : "false"}; }});
+  command.add_flag({.name = "decode",
+                    .help = "show Kubernetes objects as YAML; --decode=json shows JSON, and "
+                            "--decode=false disables decoding even on a terminal",
+                    .set = [this](std::string_view text) { return set(text); },
+                    .text = [this] { return std::string{format_ ? "true" : "false"}; }});
   FlagSet{command}.add("show-managed-fields", shows_managed_fields_,
                        "decode, and keep the objects' managedFields");
 }

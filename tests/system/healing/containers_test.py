@@ -52,7 +52,8 @@ class Container:
         self._names = names
         self._volume = case.path(name)
         self._log = case.path(f"{name}.log")
-        self._command = [case.program, *arguments]
+        # An engine sets no PWD. With it, the server would search the host's mounts for a store.
+        self._command = ["env", "--unset=PWD", case.program, *arguments]
         os.mkdir(self._volume, 0o700)
         case.addCleanup(self._end)
 

@@ -64,9 +64,14 @@ class Manual:
 class ControlPlane:
     def __init__(self, args, folder):
         self.manual = Manual(args.source, "docs/kubernetes.md")
-        # undelete_test.py follows the first four, and lifecycle/plain_text_test.py the rest.
-        for begin in ("quoratectl get /registry", "quoratectl history", "revision 5210",
-                      "quoratectl snapshot get", "grep -rla", "quoratectl compact"):
+        # lifecycle/plain_text_test.py follows the first two, and undelete_test.py the rest.
+        for begin in ("grep -rla", "quoratectl compact", "quoratectl get /registry",
+                      "quoratectl history /registry/deployments", "revision 5210",
+                      "quoratectl undo --exact /registry/deployments",
+                      "quoratectl history /registry/namespaces",
+                      "mv /etc/kubernetes/manifests/kube-controller-manager",
+                      "quoratectl undo --exact /registry/namespaces",
+                      "mv /etc/kubernetes/kube-controller-manager"):
             self.manual.block(begin)
         image = Image(args.source, folder / "image")
         programs = folder / "bin"

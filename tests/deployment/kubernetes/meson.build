@@ -41,7 +41,7 @@ test(
   timeout : 1800,
 )
 
-# A deleted Deployment comes back from the archive with `kubectl apply`.
+# Deleted objects and a namespace come back from the archive with `undo`.
 test(
   'kube_undelete',
   python,

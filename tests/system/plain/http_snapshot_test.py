@@ -123,5 +123,10 @@ class SnapshotTest(AuditCase, SnapshotCase):
         self.check_curl_fails(member, member.stop)
 
 
+class ConnectionThreadsTest(SnapshotTest):
+    def member(self, name, *flags):
+        return super().member(name, "--client-threads=2", *flags)
+
+
 if __name__ == "__main__":
     main()

@@ -6,6 +6,7 @@
 #include "ctl/keys/condition.h"
 #include "ctl/shell/io/input_file.h"
 #include "ctl/v3/client/write_leases.h"
+#include "ctl/v3/client_command.h"
 #include "ctl/v3/commands/kv_requests.h"
 #include "ctl/v3/context.h"
 #include "ctl/v3/output/decoding.h"

@@ -1,4 +1,5 @@
-"""Finds the texts that the previous manual quotes and that today's programs no longer have.
+"""Finds the texts that the previous release has promised and that today's programs no longer have.
+MESSAGES lists them. A release without that page has promised all quotes of its manual.
 
 A quote mixes fixed words with values: "Put back 2 keys." The fixed words are the longest runs that
 occur in the previous release's string literals. Each run must occur in today's literals too.
@@ -11,6 +12,7 @@ from release.findings import Findings
 from release.literals import literals_of
 from release.subject import Subject
 
+MESSAGES = "docs/reference/messages.md"
 NOTES = "docs/upgrade.md"
 _BLOCK = re.compile(r"^ *```(\w*)\n(.*?)^ *```", re.DOTALL | re.MULTILINE)
 _SPAN = re.compile(r"`([^`]+)`")
@@ -59,5 +61,6 @@ def compare(pages: dict[str, str], old: str, new: str, notes: str) -> Findings:
 def check(subject: Subject) -> Findings:
     old, new = ("\n".join(literals_of(tree.source, "common", "ctl", "server"))
                 for tree in (subject.old, subject.new))
-    pages = {name: (subject.old.source / name).read_text() for name in subject.old.manual()}
+    names = [MESSAGES] if (subject.old.source / MESSAGES).exists() else subject.old.manual()
+    pages = {name: (subject.old.source / name).read_text() for name in names}
     return compare(pages, old, new, (subject.new.source / NOTES).read_text())

@@ -11,9 +11,10 @@ from release.fields import fields_in
 from release.findings import Findings, judge, missing, skipped
 from release.flags import commands_in, flags_in
 from release.instructions import compare_counts
-from release.literals import literals_in
+from release.literals import literals_in, literals_of
 from release.metrics import metrics_in
 from release.pages import with_later_steps
+from release.trees import ROOT
 from release.under_load import compare_rows
 from support.page import Page
 
@@ -64,6 +65,13 @@ class Texts(unittest.TestCase):
         self.assertEqual(set(self.compare(new, "Put back the file.").differences), {"Put back"})
         listed = self.compare(new, "| `Put back N keys` | `Restored N keys` |")
         self.assertEqual((listed.differences, set(listed.documented)), ({}, {"Put back"}))
+
+    def test_the_programs_have_every_stable_message(self):
+        literals = "\n".join(literals_of(ROOT, "common", "ctl", "server"))
+        quotes = texts.quotes_in((ROOT / texts.MESSAGES).read_text())
+        self.assertIn("WAL fsync has stalled", quotes)
+        self.assertEqual([quote for quote in quotes
+                          if any(part.strip() not in literals for part in quote.split("…"))], [])
 
     def test_literals_are_joined_and_comments_are_skipped(self):
         code = '#include "a.h"\nf(\'"\', "one \\"two\\" "\n  "three\\n", R"({"k":1})");  // "no"\n'

@@ -23,6 +23,7 @@
 #include "ctl/shell/io/transfer_progress.h"
 #include "server/backup/restore/catalog.h"
 #include "server/datadir/etcd/export_member.h"
+#include "server/datadir/guard.h"
 #include "server/datadir/new_directory.h"
 #include "server/datadir/snapshot/snapshot_file.h"
 
@@ -36,10 +37,8 @@ constexpr std::uint64_t kSectorBytes = 512;
 // Scripts for etcd name DIR/member/snap/db. In Quorate's directory, that stands for the backend.
 std::string own_name_of(const std::string& argument) {
   std::error_code ignored;
-  const fs::path snap = fs::path{argument}.parent_path();
-  const fs::path backend = snap.parent_path() / "table.db";
-  const bool is_etcds_name = fs::path{argument}.filename() == "db" && snap.filename() == "snap" &&
-                             !fs::exists(argument, ignored) && fs::exists(backend, ignored);
+  const fs::path backend = fs::path{argument}.parent_path().parent_path() / "table.db";
+  const bool is_etcds_name = datadir::stands_for_backend(argument) && fs::exists(backend, ignored);
   return is_etcds_name ? backend.string() : argument;
 }
 
@@ -142,7 +141,7 @@ SourceKind source_kind(const std::string& argument) {
   std::error_code ignored;
   const fs::file_status status = fs::status(argument, ignored);
   if (fs::is_fifo(status)) return SourceKind::pipe;
-  if (!fs::exists(status)) return SourceKind::file;
+  if (!fs::exists(status) || datadir::is_bolt_file(argument)) return SourceKind::file;
   const datadir::Layout member = member_at(argument, {});
   if (fs::exists(member.backend, ignored)) return SourceKind::member_directory;
   if (fs::is_directory(status)) {

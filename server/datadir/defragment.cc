@@ -7,6 +7,7 @@
 #include "server/backend/start_reserve.h"
 #include "server/backend/vacuum.h"
 #include "server/datadir/directory_lock.h"
+#include "server/datadir/guard.h"
 
 namespace quorate::datadir {
 
@@ -17,6 +18,7 @@ Status defragment(const Layout& place) {
   }
   const auto lock = ExclusiveLock::take_with_log(place);
   if (!lock) return lock.error();
+  if (const Status own = check_not_overwritten(place); !own) return own;
   try {
     backend::Options options;
     options.path = place.backend.string();

@@ -9,7 +9,7 @@
 //   DIR/member/received/      snapshots from the leader (snapshot/snapshot_receiver.h)
 //   DIR/member/backup-history the id under which --backup-dir keeps this directory's backups
 //   DIR/member/backup-spool/  backups that wait for --backup-url (server/backup/bucket/spool.h)
-//   DIR/member/snap           a file that keeps etcd from starting here (etcd/switch_over.h)
+//   DIR/member/snap/db        a link to table.db, which also keeps etcd out (guard.h)
 #pragma once
 
 #include <filesystem>
@@ -43,7 +43,7 @@ struct Layout {
   std::filesystem::path cluster_name;
   std::filesystem::path name_taken;
   std::filesystem::path wal;
-  std::filesystem::path etcd_backend;  // exists only in an etcd member's directory
+  std::filesystem::path etcd_backend;  // etcd's database, or the link to `backend`
 };
 
 // True if the WAL's directory holds a WAL.

@@ -17,6 +17,7 @@ datadir_lib = static_library(
   'open/forced_files.cc',
   'open/ignored_flags.cc',
   'snapshot/import_snapshot.cc',
+  'guard.cc',
   'layout.cc',
   'open/lone_member.cc',
   'snapshot/kept_rows.cc',

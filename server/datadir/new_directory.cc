@@ -14,6 +14,7 @@
 #include "common/fs/posix_disk.h"
 #include "common/fs/temp_file.h"
 #include "common/text/go_text.h"
+#include "server/datadir/guard.h"
 #include "server/wal/wal.h"
 
 namespace quorate::datadir {
@@ -23,12 +24,6 @@ namespace {
 
 // This name marks the WAL as belonging to the backend, even after some files have moved out.
 constexpr std::string_view kMovingLog = "log.quorate.moving";
-// Only append to this text: write_guard() completes a file that has its beginning.
-constexpr std::string_view kGuardText =
-    "This is a data directory of Quorate. This file keeps etcd from starting in it.\n"
-    "To go back to etcd, run: quoratectl migrate to-etcd --data-dir DIR\n"
-    "There is no snap/db. The keys and values are in table.db, table.db-wal and the WAL.\n"
-    "To get a file in the format of snap/db, run: quoratectl snapshot save FILE\n";
 
 fs::path with_ending(fs::path path, std::string_view ending) {
   if (!path.has_filename()) path = path.parent_path();  // "dir/"
@@ -100,20 +95,6 @@ Status move_files_up(const fs::path& from) {
 }
 
 }  // namespace
-
-Status write_guard(const fs::path& member) {
-  const fs::path guard = member / "snap";
-  std::error_code ignored;
-  PosixDisk disk;
-  const fs::file_type type = fs::symlink_status(guard, ignored).type();
-  if (type == fs::file_type::regular) {
-    const auto text = read_small_file(disk, guard, kGuardText.size());
-    if (!text || !*text || **text == kGuardText || !kGuardText.starts_with(**text)) return {};
-  } else if (type != fs::file_type::not_found) {
-    return {};
-  }
-  return create_durably(disk, guard, kGuardText);
-}
 
 Status make_with_parents(const fs::path& dir) {
   if (held::is_directory(dir)) return {};

@@ -32,10 +32,6 @@ Status make_with_parents(const std::filesystem::path& dir);
 // True if the path is the directory or lies in it, however the two are spelled.
 [[nodiscard]] bool lies_in(const std::filesystem::path& path, const std::filesystem::path& dir);
 
-// Creates the file member/snap, durably, or completes its text. Leaves anything else of that name.
-// The file keeps etcd from starting in the directory: see etcd/switch_over.h.
-Status write_guard(const std::filesystem::path& member);
-
 class NewDirectory {
  public:
   // The directories must be missing or hold no data; lost+found and a LOCK are allowed. The errors

@@ -7,6 +7,7 @@
 #include "common/fs/descriptor.h"
 #include "common/text/go_text.h"
 #include "server/datadir/backend_facts.h"
+#include "server/datadir/guard.h"
 #include "server/datadir/new_directory.h"
 
 namespace quorate::datadir {
@@ -30,7 +31,7 @@ class TreeCopy {
   TreeCopy(const Layout& source, std::optional<FileOwner> owner) : source_{source}, owner_{owner} {}
 
   // Skips files that exist in the target. Also skips the source's `member` and WAL directories,
-  // which the caller copies separately.
+  // which the caller copies separately, and the link snap/db, which NewDirectory creates.
   Status copy(const fs::path& from, const fs::path& to) const {
     std::error_code error;
     if (!fs::exists(to, error)) fs::create_directory(to, from, error);
@@ -49,7 +50,7 @@ class TreeCopy {
     std::error_code ignored;
     return path.filename() == "lost+found" || fs::exists(fs::symlink_status(target, ignored)) ||
            fs::equivalent(path, source_.member, ignored) ||
-           fs::equivalent(path, source_.wal, ignored);
+           fs::equivalent(path, source_.wal, ignored) || stands_for_backend(path);
   }
 
   Status copy_entry(const fs::directory_entry& entry, const fs::path& to) const {
@@ -78,6 +79,7 @@ Status copy_stopped(const Layout& from, const Layout& to) {
       return Error{Code::invalid_argument, target.string() + " is inside " + source.string()};
     }
   }
+  if (const Status own = check_not_overwritten(from); !own) return own;
   const auto made = NewDirectory::begin(to);
   if (!made) return made.error();
   const TreeCopy tree{from, (*made)->owner()};

@@ -126,7 +126,7 @@ class Member(Server):
         for directory, _, names in os.walk(self.data):
             for name in names:
                 with contextlib.suppress(FileNotFoundError):  # the member has just removed it
-                    total += Path(directory, name).stat().st_blocks * 512
+                    total += Path(directory, name).lstat().st_blocks * 512
         return total
 
     def threads(self) -> dict[str, float]:

@@ -12,6 +12,12 @@ COMMIT = "8f65f10d"
 # An entry excuses one test case or one command. An entry for a whole test or page fails the check,
 # and so does one that no longer differs. Reworded texts belong in docs/upgrade.md instead.
 ACCEPTED: dict[tuple[str, str], str] = {
+    ("tests", "in_place InPlace.test_etcd_was_started_on_a_directory_of_an_earlier_release"):
+        "it deletes member/snap as a file; start scripts removed members that lacked snap/db",
+    ("tests", "in_place InPlace.test_data_of_both_programs_is_refused"):
+        "it deletes member/snap as a file; start scripts removed members that lacked snap/db",
+    ("tests", "plain_text PlainTextTest.test_the_file_snap_says_where_the_values_are"):
+        "it reads member/snap as a file; start scripts removed members that lacked snap/db",
     ("tests", "revoked_streams V3Test.test_the_other_watches_of_a_stream_go_on"):
         "a watch ended for good when its role was revoked and granted again",
     ("tests", "revoked_logins RevokedLoginTest."

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import os
 import tempfile
 import time
 
@@ -30,6 +31,13 @@ class ClusterMember(Member):
     def use(self, program):
         """Sets the program for later starts."""
         self.program = program
+
+    def prepare_rollback(self):
+        """The step of docs/upgrade.md for a release before 0.7."""
+        link = os.path.join(self.directory, "member", "snap", "db")
+        if os.path.islink(link):
+            os.remove(link)
+            os.rmdir(os.path.dirname(link))
 
 
 def make_members(program, directory, names, *flags):

@@ -20,6 +20,7 @@
 #include "server/datadir/etcd/from_etcd.h"
 #include "server/datadir/etcd/switch_over.h"
 #include "server/datadir/etcd/take_over.h"
+#include "server/datadir/guard.h"
 #include "server/datadir/new_directory.h"
 #include "server/datadir/snapshot/apply_entries.h"
 #include "server/datadir/snapshot/check_copy.h"
@@ -214,6 +215,7 @@ Result<LogEnd> export_member(const Layout& member, const fs::path& scratch,
                  "a migration between etcd and Quorate was interrupted in " + member.root.string() +
                      ". Start quorate on it, or run `migrate to-etcd`, to finish the migration"};
   }
+  if (const Status own = check_not_overwritten(member); !own) return own.error();
   const auto directory = ScratchDirectory::create_in(scratch);
   if (!directory) return directory.error();
   const Layout copy{directory->path(), {}};

@@ -443,7 +443,8 @@ Status check_has_log(const Layout& from) {
     return Error{Code::not_found, "its WAL is missing: " + from.wal.string() +
                                       " holds none, and the database alone may lack writes. Check "
                                       "--wal-dir (for a restore, --source-wal-dir), and that its "
-                                      "disk is mounted"};
+                                      "disk is mounted. If member/snap/db is a snapshot, "
+                                      "give that file to `quoratectl snapshot restore`"};
   }
   return {};
 }

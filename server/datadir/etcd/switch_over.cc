@@ -10,6 +10,7 @@
 #include "common/fs/posix_disk.h"
 #include "server/datadir/etcd/records.h"
 #include "server/datadir/file_owner.h"
+#include "server/datadir/guard.h"
 #include "server/datadir/new_directory.h"
 #include "server/wal/directory.h"
 

@@ -11,7 +11,7 @@
 //   5 move out  member/snap, to member/kept-etcd-N/snap   | The new files are whole. etcd refuses
 //               etcd's WAL, to member/kept-etcd-N/wal     | to start. The next run of the server
 //                 or, on another disk, to WAL/kept-etcd-N | or of `migrate to-etcd` goes on here.
-//   6 guard     member/snap becomes a regular file        |
+//   6 guard     member/snap/db becomes a link (guard.h)   |
 //   7 end       delete DIR/proxy, then the empty parts    |
 //
 // Rollback is the same, with kept-quorate-N. Each step is durable before the next begins.
@@ -21,9 +21,6 @@
 // the move and locks etcd out. Every other rename stays within member/ or within WAL/, so DIR,
 // member/ and WAL/ may each be a mount point. The two programs' files have different names, apart
 // from `snap`, so the names alone tell which moves are still to do.
-//
-// etcd also ends at once if it cannot use member/snap as a directory. That is the guard. Earlier
-// releases of Quorate ignore it.
 #pragma once
 
 #include <cstdint>

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "common/fs/held_directory.h"
 #include "common/fs/posix_disk.h"
 #include "common/text/hex.h"
 #include "server/datadir/etcd/database.h"
@@ -12,7 +13,7 @@
 #include "server/datadir/etcd/etcd_log.h"
 #include "server/datadir/etcd/from_etcd.h"
 #include "server/datadir/etcd/switch_over.h"
-#include "server/datadir/new_directory.h"
+#include "server/datadir/guard.h"
 
 namespace quorate::datadir::etcd {
 namespace fs = std::filesystem;
@@ -27,23 +28,17 @@ bool has_etcd_log(const fs::path& dir) {
   return files && !files->empty();
 }
 
-bool has_state_in_snap(const Layout& place) {
-  const auto items = PosixDisk{}.list(place.etcd_backend.parent_path());
-  if (!items) return true;
-  return std::ranges::any_of(*items, [&](const DirItem& item) {
-    if (item.name != place.etcd_backend.filename())
-      return item.name.find(".snap") != item.name.npos;
-    if (item.is_file && item.bytes == 0) return false;
-    const auto database = Database::open(place.etcd_backend);
-    // etcd 3.4 leaves the consistent index at 0 while it serves only v2.
-    return !database || database->applied != Index{} || database->has_keys ||
-           database->cluster_version != 0;
-  });
+bool has_any_etcd_log(const Layout& place) {
+  return has_etcd_log(place.wal) || has_etcd_log(place.member / "wal");
 }
 
-bool has_snap_directory(const Layout& place) {
+bool is_unused_database(const fs::path& path) {
   std::error_code ignored;
-  return fs::is_directory(place.etcd_backend.parent_path(), ignored);
+  if (fs::file_size(path, ignored) == 0) return true;
+  const auto database = Database::open(path);
+  // etcd 3.4 leaves the consistent index at 0 while it serves only v2.
+  return database && database->applied == Index{} && !database->has_keys &&
+         database->cluster_version == 0;
 }
 
 Status convert_in_place(const Layout& place, const Clock& clock, const Log& log, Start start) {
@@ -91,12 +86,53 @@ Status clear_failed_start(const Layout& place, const Log& log) {
   return {};
 }
 
+// The file may come from a copy of a running member, or be a user's only backup.
+Status keep_different_copy(const Layout& place, const Log& log) {
+  std::error_code ignored;
+  if (fs::equivalent(place.etcd_backend, place.backend, ignored) ||
+      stands_for_backend(place.etcd_backend)) {
+    return {};
+  }
+  const auto kept = set_snap_aside(place);
+  if (!kept) return kept.error();
+  log.warn(
+      "member/snap/db differs from table.db, and is not used; moved it aside. Delete it, or "
+      "restore it with `quoratectl snapshot restore --skip-hash-check`",
+      {{"path", (*kept / "snap" / "db").string()}});
+  return {};
+}
+
+Status renew_guard(const Layout& place, Snap found, const Log& log) {
+  if (found == Snap::backend_copy) {
+    if (const Status kept = keep_different_copy(place, log); !kept) return kept;
+  }
+  // Root's new files in a held directory go to its owner, who must be able to look into `snap`.
+  const auto held = HeldDirectory::hold(place.member, "wal");
+  return held ? write_guard(place.member) : Status{held.error()};
+}
+
 }  // namespace
 
+Snap examine_snap(const Layout& layout) {
+  const fs::path& database = layout.etcd_backend;
+  std::error_code ignored;
+  if (!fs::is_directory(database.parent_path(), ignored) || is_form_of_link(database)) {
+    return Snap::guard;
+  }
+  const auto items = PosixDisk{}.list(database.parent_path());
+  const auto is_snap_file = [](const DirItem& item) {
+    return item.name.find(".snap") != std::string::npos;
+  };
+  if (!items || std::ranges::any_of(*items, is_snap_file)) return Snap::foreign;
+  if (fs::symlink_status(database, ignored).type() == fs::file_type::not_found) return Snap::empty;
+  if (has_backend_copy(layout)) return Snap::backend_copy;
+  return is_unused_database(database) ? Snap::failed_start : Snap::foreign;
+}
+
 bool has_etcd_data(const Layout& place) {
-  if (has_snap_directory(place)) {
-    return has_etcd_log(place.wal) || has_etcd_log(place.member / "wal") ||
-           has_state_in_snap(place);
+  const Snap snap = examine_snap(place);
+  if (snap != Snap::guard && snap != Snap::backend_copy) {
+    return snap == Snap::foreign || has_any_etcd_log(place);
   }
   std::error_code ignored;
   return !fs::exists(place.backend, ignored) && has_etcd_log(place.wal);
@@ -108,6 +144,15 @@ Status check_only_etcds(const Layout& place) {
   if (files->empty()) return {};
   std::string names;
   for (const fs::path& file : *files) names += (names.empty() ? "" : ", ") + file.string();
+  if (std::error_code ignored;
+      fs::exists(place.etcd_backend, ignored) && !has_any_etcd_log(place)) {
+    return Error{Code::failed_precondition,
+                 "it holds data of both etcd and Quorate: a snapshot or another file was put at " +
+                     place.etcd_backend.string() + ". Move " +
+                     place.etcd_backend.parent_path().string() +
+                     " out of the directory. The member then uses its own data. To use the "
+                     "snapshot instead, run `quoratectl snapshot restore` on it"};
+  }
   return Error{Code::failed_precondition,
                "it holds data of both etcd and Quorate. To use Quorate's, move " +
                    place.etcd_backend.parent_path().string() +
@@ -117,6 +162,7 @@ Status check_only_etcds(const Layout& place) {
 Status take_over(const Layout& place, const Clock& clock, const Log& log, Start start) {
   if (is_switching(place)) log.info("finishing an interrupted migration between etcd and Quorate");
   if (const Status finished = finish_switch(place); !finished) return finished;
+  if (const Status own = check_not_overwritten(place); !own) return own;
   if (has_etcd_data(place)) {
     const auto lock = EtcdLock::take(place);
     Status done = lock ? check_only_etcds(place) : Status{lock.error()};
@@ -127,11 +173,12 @@ Status take_over(const Layout& place, const Clock& clock, const Log& log, Start 
                                         place.root.string() + ": " + done.error().message +
                                         ". etcd's files are unchanged"};
   }
-  if (has_snap_directory(place)) {
+  const Snap snap = examine_snap(place);
+  if (snap == Snap::failed_start) {
     if (const Status cleared = clear_failed_start(place, log); !cleared) return cleared;
   }
   // The member works without the guard, on a full disk for example. The next start tries again.
-  if (const Status guarded = write_guard(place.member); !guarded) {
+  if (const Status guarded = renew_guard(place, snap, log); !guarded) {
     log.warn("cannot guard the data directory against being opened by etcd",
              {{"error", guarded.error().message}});
   }

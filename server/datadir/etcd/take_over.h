@@ -10,6 +10,16 @@
 
 namespace quorate::datadir::etcd {
 
+// What member/snap holds.
+enum class Snap : std::uint8_t {
+  guard,         // either form of server/datadir/guard.h; or `snap` is missing
+  empty,         // a directory without a database
+  backend_copy,  // a copy tool has followed the link, or a user has put a saved backend there
+  failed_start,  // the empty database that etcd creates before it fails on Quorate's WAL
+  foreign,       // etcd's data, a snapshot, or files that cannot be read
+};
+[[nodiscard]] Snap examine_snap(const Layout& layout);
+
 // True if an etcd member has run in the directory. False if etcd has only failed to start there,
 // which leaves an empty database. Files that cannot be read count as data.
 [[nodiscard]] bool has_etcd_data(const Layout& place);

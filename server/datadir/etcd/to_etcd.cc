@@ -27,6 +27,7 @@
 #include "server/datadir/etcd/switch_over.h"
 #include "server/datadir/etcd/take_over.h"
 #include "server/datadir/etcd/v2_replay.h"
+#include "server/datadir/guard.h"
 #include "server/datadir/new_directory.h"
 #include "server/datadir/roster.h"
 #include "server/datadir/snapshot/snapshot_receiver.h"
@@ -334,13 +335,12 @@ Status ToEtcd::write_log(const Layout& parts) const {
 }
 
 Result<GivenBack> give_back_locked(const Layout& place, Progress progress) try {
-  std::error_code ignored;
+  if (const Status own = check_not_overwritten(place); !own) return own.error();
   if (has_etcd_data(place)) {
     const Status alone = check_only_etcds(place);
     return alone ? Result<GivenBack>{GivenBack{}} : alone.error();
   }
-  if (fs::is_directory(place.etcd_backend.parent_path(), ignored)) {
-    // A failed start of etcd has left it.
+  if (examine_snap(place) == Snap::failed_start) {
     if (const auto kept = set_snap_aside(place); !kept) return kept.error();
   }
   return ToEtcd{place}.run(progress);

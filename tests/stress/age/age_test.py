@@ -39,7 +39,7 @@ ARCHIVE_LAG_BYTES_MAX = 24 * MEGABYTE  # less than the smallest memory budget of
 
 
 def bytes_below(folder):
-    return sum(each.stat().st_size for each in pathlib.Path(folder).rglob("*") if each.is_file())
+    return sum(each.lstat().st_size for each in pathlib.Path(folder).rglob("*") if each.is_file())
 
 
 @contextlib.contextmanager

@@ -132,6 +132,8 @@ class Machine(cluster_network.Machine):
             if self.is_in_service and not self._holds and rest >= RESTART_SECONDS:
                 offset = os.path.getsize(self.log_file) if life else 0
                 has_data = os.path.exists(self.backend)
+                if self.program == self.old_program:
+                    self.prepare_rollback()
                 self.spawn(start_new_session=True)  # Linux shares the CPUs among sessions
                 self.life = Life(self.process, offset, has_data, self.program == self.old_program)
 
@@ -215,4 +217,5 @@ class Machine(cluster_network.Machine):
 
     def keep_disk(self, target: Path) -> None:
         """Copies the disk, which ends with the namespaces."""
-        shutil.copytree(self._disk, target, ignore=shutil.ignore_patterns("others", "ballast"))
+        shutil.copytree(self._disk, target, symlinks=True,
+                        ignore=shutil.ignore_patterns("others", "ballast"))

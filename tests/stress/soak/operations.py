@@ -120,7 +120,7 @@ def roll_back_disk(deployment: Deployment, rng: random.Random) -> Iterator[None]
     copy = deployment.directory / "older-disk"
     with machine.down(signal.SIGKILL):
         timeline.note(f"{machine.name} restarts after a snapshot of its disk")
-        shutil.copytree(machine.directory, copy)
+        shutil.copytree(machine.directory, copy, symlinks=True)
     await_ready(deployment, machine)
     time.sleep(rng.uniform(0, 5))
     with _repairing(deployment, machine):
@@ -136,7 +136,7 @@ def roll_back_disk(deployment: Deployment, rng: random.Random) -> Iterator[None]
 def _put_back(copy: Path, machine: Machine) -> str | None:
     shutil.rmtree(machine.directory, ignore_errors=True)
     try:
-        shutil.copytree(copy, machine.directory)
+        shutil.copytree(copy, machine.directory, symlinks=True)
     except OSError as error:  # the disk is full
         return f"{error!s:.300}"
     return None

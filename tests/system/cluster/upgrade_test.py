@@ -6,6 +6,7 @@ Half way, members of both releases lead, send each other snapshots and change th
 Without --old, the release is built from the repository's history, in build/releases.
 """
 
+import os
 import re
 import sys
 
@@ -63,6 +64,7 @@ def run(members, old, new, seed):
     crowd = Crowd(members, seed)
     crowd.await_writes()
     first, second, third = members
+    has_guard = os.path.exists(os.path.join(third.directory, "member", "snap"))
     restart(first, new, crowd)
     catch_up_by_snapshot(second, old, first, members, crowd)
     catch_up_by_snapshot(first, new, second, members, crowd)
@@ -75,6 +77,8 @@ def run(members, old, new, seed):
     lead(third, members)
     restart(third, new, crowd)
     lead(first, members)
+    if not has_guard:  # an early build of 0.1.0; other directories roll back as they are
+        third.prepare_rollback()
     restart(third, old, crowd)  # a rollback is still possible
     restart(third, new, crowd)
     raised = first.another_connection().ask("maintenance/downgrade", {"action": RAISE_VERSION})
@@ -89,11 +93,23 @@ def run(members, old, new, seed):
     print(f"{count} writes, none was lost")
 
 
+def roll_back_new_directory(member, old):
+    member.start().put("colour", "blue")
+    member.stop()
+    member.prepare_rollback()
+    member.use(old)
+    if member.start().get("colour") != "blue":
+        raise Wrong("the rollback of a new directory has lost its key")
+
+
 def main():
     args = arguments(has_seed=True, old="")
     old = args.old or release_tree(RELEASE).program(SERVER)
     with temporary_cluster(old, "abc", "--snapshot-catchup-entries=10") as members:
         run(members, old, args.server, args.seed)
+    if args.old:  # RELEASE may not read a new backend
+        with temporary_cluster(args.server, "a") as members:
+            roll_back_new_directory(members[0], old)
 
 
 if __name__ == "__main__":

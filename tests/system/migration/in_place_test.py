@@ -296,11 +296,21 @@ class InPlace(SnapshotCase):
         self.restore("s.db", restored)
         self.check_etcd_ends(restored)
 
+    def test_etcd_does_not_start_without_our_wal_in_its_way(self):
+        member = self.member("a")
+        member.forms([member])
+        member.start(f"--wal-dir={self.path('log')}")
+        member.kill()  # table.db has had no checkpoint yet
+        self.check_etcd_ends(member)
+        shutil.rmtree(self.path("a/member/snap"))
+        self.write("a/member/snap", b"the guard file")
+        self.check_etcd_ends(member)
+
     def test_etcd_was_started_on_a_directory_of_an_earlier_release(self):
         member = self.single()
         member.put("key", "ours")
         stop(member)
-        os.remove(self.path("a/member/snap"))
+        shutil.rmtree(self.path("a/member/snap"))
         member.use(ETCD)
         member.spawn()
         self.assertNotEqual(member.process.wait(WAIT_SECONDS), 0)
@@ -313,7 +323,7 @@ class InPlace(SnapshotCase):
         member.forms([member])
         member.start(f"--wal-dir={self.path('log')}")
         stop(member)
-        os.remove(self.path("a/member/snap"))
+        shutil.rmtree(self.path("a/member/snap"))
         member.use(ETCD)
         member.start()  # finds no log, and begins a new cluster
         member.kill()

@@ -22,7 +22,7 @@ def _usage(machine: Machine, life: Life) -> Usage:
     for folder, _, names in os.walk(machine.directory):
         for name in names:
             with contextlib.suppress(FileNotFoundError):
-                sizes.append(os.stat(os.path.join(folder, name)).st_blocks * 512)
+                sizes.append(os.lstat(os.path.join(folder, name)).st_blocks * 512)
     return {"MB of memory": machine.memory() >> 20,
             "descriptors": len(os.listdir(f"/proc/{life.process.pid}/fd")),
             "threads": len(os.listdir(f"/proc/{life.process.pid}/task")),

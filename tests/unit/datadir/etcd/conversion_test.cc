@@ -462,8 +462,7 @@ TEST_CASE_FIXTURE(CraftedMember, "a rollback keeps unapplied entries if that etc
 
 TEST_CASE_FIXTURE(CraftedMember, "a rollback sets aside what a failed start of etcd has left") {
   (void)take_over();
-  fs::remove(snap);
-  fs::create_directory(snap);
+  fs::remove(place.etcd_backend);
   write_file(place.etcd_backend, "");
   REQUIRE(roll_back().has_value());
   CHECK(fs::exists(place.member / "kept-etcd-2/snap/db"));

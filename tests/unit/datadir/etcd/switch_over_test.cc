@@ -52,7 +52,8 @@ bool escapes(Fault fault, std::uint64_t nth, Mover move, const Layout& place) {
 
 // The two conditions under which etcd ends at once; the process tests run it.
 bool is_etcd_locked_out(const Layout& place) {
-  return fs::exists(place.root / "proxy") || fs::is_regular_file(place.member / "snap");
+  return fs::exists(place.root / "proxy") ||
+         (fs::is_symlink(place.etcd_backend) && fs::exists(place.etcd_backend));
 }
 
 bool has_all(const fs::path& dir, const Files& expected) {
@@ -156,6 +157,29 @@ TEST_CASE("after a fault at any step of a rollback, one of the two directories i
   if (real_member() == nullptr) return;
   interrupt_ways_back(quorate::testing::kill_before_change, true);
   interrupt_ways_back(quorate::testing::fail_change, false);
+}
+
+TEST_CASE("a copy that has followed the link gets it back after a fault at any step") {
+  if (real_member() == nullptr) return;
+  for (const Fault fault : {quorate::testing::kill_before_change, quorate::testing::fail_change}) {
+    for (const bool differs : {false, true}) {
+      bool has_escaped = false;
+      for (std::uint64_t nth = 1; !has_escaped; ++nth) {
+        CAPTURE(nth);
+        const Copy copy{false};
+        const Layout& place = copy.place;
+        const Summary expected = summary_of(place);
+        fs::remove(place.etcd_backend);
+        fs::copy_file(place.backend, place.etcd_backend);
+        if (differs) fs::resize_file(place.etcd_backend, 4096);
+        has_escaped = escapes(fault, nth, to_quorate, place);
+        CHECK(summary_of(place) == expected);
+        CHECK(is_etcd_locked_out(place));
+        CHECK(differs == (fs::exists(place.member / "kept-etcd-2/snap/db") ||
+                          fs::exists(place.member / "kept-etcd-3/snap/db")));
+      }
+    }
+  }
 }
 
 TEST_CASE("an interrupted move is not finished with another --wal-dir") {

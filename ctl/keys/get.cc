@@ -143,6 +143,8 @@ class Get final : public v3::ClientCommand {
     }
     const bool has_pages = is_pattern_ || is_decoded_in_pages(*request);
     if (auto prepared = source_.prepare(context); !prepared) return prepared;
+    if (source_.has_backup() && request->key().empty())
+      return Failure{kExitError, "key is not provided"};
     const auto sources = source_.open(context, {&time_}, [&] {
       return has_pages ? browse::connect_for_pages(context) : context.connect();
     });

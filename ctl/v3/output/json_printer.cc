@@ -99,18 +99,18 @@ class JsonPrinter final : public Printer, public PagedPrinter {
   }
   Outcome<> del_page(const pb::DeleteRangeResponse& r, PagePlace place) override {
     if (place.is_first) {
-      out_ << "{\"header\":" << struct_of(r.header()).text();
-      if (r.deleted() != 0) out_ << ",\"deleted\":" << r.deleted();
+      begin_pages(r);
+      if (r.deleted() != 0) member("deleted") << r.deleted();
     }
     continue_list("prev_kvs", r.prev_kvs(), place);
     if (place.is_last) out_ << "}\n";
     return {};
   }
   Outcome<> get_page(const pb::RangeResponse& r, PagePlace place) override {
-    if (place.is_first) out_ << "{\"header\":" << struct_of(r.header()).text();
+    if (place.is_first) begin_pages(r);
     continue_list("kvs", r.kvs(), place);
-    if (r.more()) out_ << ",\"more\":true";
-    if (r.count() != 0) out_ << ",\"count\":" << r.count();
+    if (r.more()) member("more") << "true";
+    if (r.count() != 0) member("count") << r.count();
     if (place.is_last) out_ << "}\n";
     return {};
   }
@@ -200,11 +200,25 @@ class JsonPrinter final : public Printer, public PagedPrinter {
                      const google::protobuf::RepeatedPtrField<mvccpb::KeyValue>& kvs,
                      PagePlace place) {
     for (const mvccpb::KeyValue& kv : kvs) {
-      out_ << ',';
-      if (!std::exchange(is_list_open_, true)) out_ << '"' << name << "\":[";
+      if (std::exchange(is_list_open_, true)) {
+        out_ << ',';
+      } else {
+        member(name) << '[';
+      }
       out_ << struct_of(kv).text();
     }
     if (place.is_last && std::exchange(is_list_open_, false)) out_ << ']';
+  }
+  // The response of `snapshot get` has no header.
+  template <class Response>
+  void begin_pages(const Response& first) {
+    out_ << '{';
+    has_member_ = false;
+    if (first.has_header()) member("header") << struct_of(first.header()).text();
+  }
+  std::ostream& member(const char* name) {
+    if (std::exchange(has_member_, true)) out_ << ',';
+    return out_ << '"' << name << "\":";
   }
   template <class List, class Convert>
   Outcome<> show_each(const List& list, Convert convert) {
@@ -216,6 +230,7 @@ class JsonPrinter final : public Printer, public PagedPrinter {
   std::ostream& out_;
   std::vector<bool> is_count_;
   bool is_list_open_ = false;  // between two pages
+  bool has_member_ = false;    // of the object that the pages make up
 };
 
 }  // namespace

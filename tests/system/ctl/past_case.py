@@ -61,6 +61,9 @@ class PastCases:
         self.assertEqual((limited["changes"], limited["more"]), (found["changes"][:2], True))
 
         self.assertEqual(self.get("", "--prefix").stdout, "other\nv\n")
+        self.assertEqual(self.get("k", "-w=json").stdout, "{}\n")
+        self.assertEqual(list(json.loads(self.get("other", "-w=json").stdout)), ["kvs", "count"])
+        self.assertIn("key is not provided", self.read("get", "", status=1).stderr)
         done = self.get("k", "--revision=2", "--raw")
         self.assertEqual((done.stdout, done.stderr), ("one", ""))
         self.get("k", "--raw", status=8)

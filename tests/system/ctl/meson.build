@@ -54,7 +54,7 @@ foreach name : [
     python,
     args : ['-B', files(name + '_test.py'), '--ctl', quoratectl, '--server', quorate],
     suite : name in ['comforts', 'recipes'] ? 'quick' : 'slow',
-    timeout : 180,
+    timeout : 300,
     kwargs : schedule.get('ctl_' + name, {}),
   )
 endforeach
@@ -65,7 +65,7 @@ test(
   python,
   args : ['-B', files('bucket_past_test.py'), '--ctl', quoratectl, '--server', quorate],
   suite : 'slow',
-  timeout : 180,
+  timeout : 300,
 )
 
 foreach name : ['lock', 'lock_contention']

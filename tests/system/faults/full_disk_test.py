@@ -11,7 +11,7 @@ from support.cluster import form
 from support.ctl import findings_at
 from support.encoding import b64
 from support.member import MEGABYTE
-from support.waiting import Wrong, wait_for
+from support.waiting import Wrong, paused, wait_for
 
 VALUE = "v" * 100_000
 ALL = {"key": b64("k"), "range_end": b64("l")}
@@ -101,7 +101,9 @@ class Tmpfs(SmallDiskCase):
         member = self.with_kept_free_pages()
         wait_for("the write-ahead file has no blocks to reuse",
                  lambda: member.sqlite("PRAGMA wal_checkpoint(TRUNCATE)") == "0|0|0")
-        fill(member)
+        await_reserve(member)
+        with paused(member.process):  # or the filling takes the reserve that the vacuum releases
+            fill(member)
         wait_for("the file shrinks", lambda: os.path.getsize(member.backend) < 4 * MEGABYTE)
         self.assertEqual(member.get("k0"), VALUE)
 

@@ -81,7 +81,7 @@ class BackupScriptTest(unittest.TestCase):
         return done
 
     def files(self):
-        return set(os.listdir(self.backups)) - {".lock"}
+        return set(os.listdir(self.backups)) - {".quorate-backup.lock"}
 
     def add_snapshots(self, year=2001, revision=2):
         """Adds more files than the script keeps, and returns their names, the oldest first."""
@@ -124,10 +124,12 @@ class BackupScriptTest(unittest.TestCase):
     def test_retention_keeps_the_newest_snapshots_and_other_files(self):
         self.start()
         old = self.add_snapshots()
-        for name in ("snapshot-0-by-hand.db", ".unverified.db.killed.quorate.part"):
-            (self.backups / name).touch()
+        others = ("snapshot-0-by-hand.db", ".lock", ".unverified.db")
+        for name in (*others, ".quorate-backup.db.killed.quorate.part"):
+            (self.backups / name).write_text("data")
         new = Path(self.succeeds(self.backup())).name
-        self.assertEqual(self.files(), {new, *old[1 - KEEP:], "snapshot-0-by-hand.db"})
+        self.assertEqual(self.files(), {new, *old[1 - KEEP:], *others})
+        self.assertEqual({(self.backups / name).read_text() for name in others}, {"data"})
 
     def test_new_snapshot_survives_a_clock_that_was_set_back(self):
         self.start()
@@ -174,8 +176,8 @@ class BackupScriptTest(unittest.TestCase):
         self.check_backup_changes_nothing("failed verification")
 
     def test_second_run_leaves_the_first_runs_file_alone(self):
-        (self.backups / ".unverified.db").touch()
-        with open(self.backups / ".lock", "wb") as lock:
+        (self.backups / ".quorate-backup.db").touch()
+        with open(self.backups / ".quorate-backup.lock", "wb") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             self.check_backup_changes_nothing("another backup is still running")
 

@@ -21,6 +21,8 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr const char* kLinkTarget = "../table.db";
+// etcd writes this file to test its access to `snap`, and exits if a directory has the name.
+constexpr const char* kAccessProbe = "snap/.touch";
 // Only append to this text: write_guard_file() completes a file that has its beginning.
 constexpr std::string_view kGuardText =
     "This is a data directory of Quorate. This file keeps etcd from starting in it.\n"
@@ -135,6 +137,18 @@ Status write_guard(const fs::path& member) {
   if (type == fs::file_type::regular) return write_guard_file(snap);
   if (type != fs::file_type::directory && type != fs::file_type::not_found) return {};
   return write_guard_link(snap);
+}
+
+void guard_missing_backend(const Layout& layout) {
+  PosixDisk disk;
+  if (is_form_of_link(layout.etcd_backend)) {
+    (void)make_dir_durably(disk, layout.member / kAccessProbe);
+  }
+}
+
+void unguard_missing_backend(const Layout& layout) {
+  const fs::path probe = layout.member / kAccessProbe;
+  if (own_type_of(probe) == fs::file_type::directory) ::rmdir(probe.c_str());
 }
 
 }  // namespace quorate::datadir

@@ -37,4 +37,9 @@ Status check_not_overwritten(const Layout& layout);
 // Creates or repairs the guard, durably. Replaces snap/db only if it stands for the backend.
 Status write_guard(const std::filesystem::path& member);
 
+// Without table.db the link dangles, and etcd would create its database through it. Call the first
+// function before table.db goes away, and the second when it is back. Both ignore failures.
+void guard_missing_backend(const Layout& layout);
+void unguard_missing_backend(const Layout& layout);
+
 }  // namespace quorate::datadir

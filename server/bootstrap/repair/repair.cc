@@ -21,6 +21,7 @@
 #include "server/bootstrap/repair/facts.h"
 #include "server/bootstrap/repair/set_aside.h"
 #include "server/datadir/directory_lock.h"
+#include "server/datadir/guard.h"
 #include "server/membership/reach.h"
 
 namespace quorate::repair {
@@ -229,6 +230,7 @@ void give_up_data(const Context& context, const datadir::CorruptionError& corrup
                              (". --auto-repair will not repair this member: " + assessment.reason)};
   }
   ENSURE(!context.config.cluster.force_new_cluster);
+  datadir::guard_missing_backend(context.place);
   PosixDisk disk;
   const Status begun = begin_repair(disk, context.place,
                                     {assessment.cluster, assessment.member, assessment.peer_urls,

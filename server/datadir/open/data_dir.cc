@@ -21,6 +21,7 @@
 #include "server/datadir/directory_lock.h"
 #include "server/datadir/etcd/switch_over.h"
 #include "server/datadir/etcd/take_over.h"
+#include "server/datadir/guard.h"
 #include "server/datadir/new_directory.h"
 #include "server/datadir/open/accepted_backend.h"
 #include "server/datadir/open/forced_files.h"
@@ -128,6 +129,7 @@ class Opening {
                    " holds none. Check --wal-dir, and that its disk is mounted");
     }
     has_log ? restart() : begin(settings_.first_cluster());
+    unguard_missing_backend(paths_);
     if (!settings_.is_left_alone) (void)out_.disk->remove(forced_mark(paths_));
     if (!backend_cluster_) note_cluster(paths_.backend, out_.identity.cluster);
     out_.state.size = out_.backend->size();

@@ -6,6 +6,7 @@ import http.client
 import json
 import os
 import shutil
+import subprocess
 
 from support.cases.member_case import MemberCase, main, stop
 from support.clients.cluster_clients import PREFIX, Crowd
@@ -13,6 +14,7 @@ from support.cluster import lead, start_all
 from support.cluster_member import await_same_hash
 from support.ctl import ctl_output, run_ctl
 from support.encoding import b64, revisions_of
+from support.etcd import ETCD
 from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 REPAIR = "--auto-repair"
@@ -119,6 +121,7 @@ class RepairCase(MemberCase):
         self.assertEqual(len(listed(other)), len(members))
         eventually("it has the value", lambda: member.another_connection().get("colour") == "green")
         self.assertEqual(glob.glob(inside(member, "repair*")), [])
+        self.assertEqual(os.listdir(inside(member, "snap")), ["db"])
 
     @contextlib.contextmanager
     def load(self, members):
@@ -201,6 +204,11 @@ class AtTheStart(RepairCase):
         broken.await_line("moved the corrupt files aside")
         for member in reversed(members):
             member.kill()
+        if ETCD:  # started by mistake, it must create no database through the dangling link
+            done = subprocess.run([ETCD, *broken.command()[1:]], capture_output=True, check=False,
+                                  timeout=WAIT_SECONDS)
+            self.assertIn(b"snapshot directory", done.stderr)
+            self.assertFalse(os.path.exists(broken.backend))
         # Alone and with the flags of an initial member, it must found nothing.
         self.assertIn("is being repaired", self.refusal(broken, "--force-new-cluster"))
         broken.spawn()

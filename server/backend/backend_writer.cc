@@ -5,7 +5,9 @@
 #include <string>
 #include <utility>
 
+#include "common/boltfile/meta.h"
 #include "common/ensure.h"
+#include "common/fs/descriptor.h"
 #include "server/backend/checkpoint.h"
 #include "server/backend/full_disk.h"
 #include "server/backend/mapped/preload.h"
@@ -49,6 +51,16 @@ std::string lookup(const char* table) {
 Statement& with_key(Statement& statement, const replica::BucketChange& change) {
   return has_byte_keys(change.bucket) ? statement.bind_blob(1, change.key)
                                       : statement.bind_text(1, change.key);
+}
+
+// Recipes for etcd copy a snapshot onto member/snap/db, which leads here. SQLite would go on from
+// its cache, and a checkpoint would write into the snapshot.
+void refuse_overwritten(const KeptFile& file, const std::string& path) {
+  std::string head(boltfile::kHeadBytes + boltfile::kMetaBytes, '\0');
+  if (!read_all_at(file.descriptor(), 0, head) || !boltfile::parse_meta(head)) return;
+  throw SqliteError{path +
+                    " was overwritten with a snapshot while the server was running. To use the "
+                    "snapshot, run `quoratectl snapshot restore` with a new --data-dir"};
 }
 
 }  // namespace
@@ -306,6 +318,7 @@ void BackendWriter::copy_from(const std::string& path) {
 
 replica::BackendWritten BackendWriter::write(const std::vector<replica::BackendBatch>& batches) {
   ENSURE(!batches.empty());
+  refuse_overwritten(*file_, database_.path());
   const auto begun = std::chrono::steady_clock::now();
   V2StorePages new_pages = v2_store_pages();
   Transaction transaction{database_, Transaction::Kind::write};
@@ -452,6 +465,7 @@ bool BackendWriter::copy_gently(std::chrono::nanoseconds timeout) {
 }
 
 replica::BackendWritten BackendWriter::checkpoint(std::chrono::nanoseconds timeout) {
+  refuse_overwritten(*file_, database_.path());
   // A checkpoint copies no page beyond the end of the database, so a vacuum can make it fit.
   while (lacks_space_ && !has_space_to_copy() && empty_pages() > 0 && try_vacuum_slice()) {
   }

@@ -1,5 +1,7 @@
 """Scripts for etcd find member/snap/db, and whatever they do to it loses no data unnoticed."""
 
+import contextlib
+import http.client
 import os
 import shutil
 import subprocess
@@ -8,6 +10,7 @@ from pathlib import Path
 from support.cases.member_case import main
 from support.cases.snapshot_case import SnapshotCase
 from support.preload import build_library, preloading
+from support.waiting import WAIT_SECONDS
 
 DB = "a/member/snap/db"
 SERVICE_USER = 65534
@@ -162,6 +165,21 @@ class DbLinkTest(SnapshotCase):
         self.assertIn("snapshot restore", self.refused("defrag", "--data-dir=a"))
         self.assertEqual(self.read(DB), snapshot)
         self.assertEqual(self.restored("a/member/table.db")[0].get("colour"), "blue")
+
+    def test_a_running_member_exits_if_a_snapshot_is_copied_through_the_link(self):
+        member = self.single()
+        self.save(member)
+        member.stop()
+        member.start()
+        # A reader of the old state keeps a checkpoint from racing with the copy.
+        reader = member.open_shell("BEGIN; SELECT count(*) FROM revisions;")
+        self.addCleanup(reader.communicate)
+        self.addCleanup(reader.kill)
+        self.shell(f"dd if=s.db of={DB} bs=1M conv=notrunc status=none")
+        with contextlib.suppress(OSError, http.client.HTTPException):
+            member.put("colour", "green")
+        self.assertNotEqual(member.process.wait(WAIT_SECONDS), 0)
+        self.assertRegex(member.log(), "was overwritten with a snapshot.*snapshot restore")
 
     def test_a_snapshot_that_was_moved_over_the_link_stays_intact(self):
         member, snapshot = self.killed_after_snapshot()

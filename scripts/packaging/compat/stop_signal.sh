@@ -6,7 +6,8 @@
 # runs at once.
 #
 # With an EXIT trap, bash never replaces itself. So the trap is set only just before the server
-# starts, when bash has already made that choice. A script's own traps take precedence.
+# starts, when bash has already made that choice. A command in a variable may be the server too.
+# A script's own traps take precedence.
 # shellcheck shell=bash
 
 _quorate_stop() {
@@ -22,9 +23,10 @@ _quorate_stop() {
 # Closing stderr keeps these commands out of the trace of `set -x`.
 {
   [[ $$ != 1 ]] || trap '{
-    case "$BASH_COMMAND " in
+    case "${BASH_COMMAND//\"/} " in
       "etcd "* | "quorate "* | /*bin/"etcd "* | /*bin/"quorate "* | [A-Z]*=*" etcd "* | \
-        /opt/bitnami/scripts/etcd/*"run.sh "*)
+        [A-Z]*=*" /"*bin/"etcd "* | "env "*"etcd "* | "nice "*"etcd "* | "ionice "*"etcd "* | \
+        "nohup "*"etcd "* | /opt/bitnami/scripts/etcd/*"run.sh "* | \$*)
         [[ $(trap -p EXIT) ]] || trap "{ _quorate_stop; } 2>&-" EXIT ;;
     esac
   } 2>&-' DEBUG

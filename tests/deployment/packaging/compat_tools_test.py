@@ -128,7 +128,9 @@ class Tools(MemberCase):
     def test_bash_passes_the_stop_signal_on(self):
         (self.root / "start").write_text(f"set -euxf\n{BITNAMI}/run.sh\n")
         for words in (["-c", "A=1 etcd 2>&1"], ["-c", "if true; then /usr/bin/etcd; fi"],
-                      ["-c", "etcd & wait"], ["/start"]):
+                      ["-c", "etcd & wait"], ["/start"], ["-c", '"/usr/bin/etcd" 2>&1'],
+                      ["-c", 'run=(etcd); if true; then "${run[@]}"; fi'],
+                      ["-c", "env A=1 etcd 2>&1"], ["-c", "A=1 /bin/etcd 2>&1"]):
             with self.subTest(words), self.up("bash", *words) as server:
                 self.assertEqual(self.stop(server), ("bash", 128 + signal.SIGTERM))
 

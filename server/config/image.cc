@@ -102,7 +102,10 @@ bool is_within(const Path& path, const Path& dir) {
 // The stores that the service may have used before, if a new one is created in `chosen`.
 std::vector<std::string> hidden_stores(const Path& chosen, const Path& preset, bool has_script,
                                        const FoundDirs& found, const Container& container) {
-  std::vector<std::string> stores = container.find_etcd_stores();
+  // A script's default may be any path, and a restore or a conversion leaves our format there.
+  const bool is_any_path = has_script && is_within(chosen, preset);
+  std::vector<std::string> stores =
+      container.find_stores(is_any_path ? Container::Stores::all : Container::Stores::of_etcd);
   for (const std::string& store : found.stores) {
     if (std::ranges::count(stores, store) == 0) stores.push_back(store);
   }

@@ -32,8 +32,9 @@ struct Container {
   std::function<DirFacts(const std::filesystem::path&)> look_at = [](const auto&) {
     return DirFacts{};
   };
-  // Searches the writable volumes for data directories of etcd.
-  std::function<std::vector<std::string>()> find_etcd_stores = [] {
+  // Searches the writable volumes for data directories.
+  enum class Stores : std::uint8_t { of_etcd, all };
+  std::function<std::vector<std::string>(Stores)> find_stores = [](Stores) {
     return std::vector<std::string>{};
   };
 };

@@ -90,7 +90,7 @@ std::vector<std::filesystem::path> upper_directories(const std::filesystem::path
   return dirs;
 }
 
-std::vector<std::string> etcd_stores_in_volumes() {
+std::vector<std::string> stores_in_volumes(config::Container::Stores wanted) {
   std::set<std::string> stores;
   for (const std::filesystem::path& volume : writable_volumes()) {
     auto dirs = upper_directories(volume);
@@ -98,7 +98,8 @@ std::vector<std::string> etcd_stores_in_volumes() {
     for (const std::filesystem::path& dir : dirs) {
       if (access_error(dir / "member", X_OK) != 0) continue;
       const datadir::Layout layout{dir, {}};
-      if (datadir::etcd::is_switching(layout) || datadir::etcd::has_etcd_data(layout)) {
+      if (datadir::etcd::is_switching(layout) || datadir::etcd::has_etcd_data(layout) ||
+          (wanted == config::Container::Stores::all && datadir::has_data(layout))) {
         stores.insert(dir.string());
       }
     }
@@ -113,7 +114,7 @@ config::Container this_container() {
   return {.user = user_text(::geteuid(), ::getegid()),
           .working_dir = std::filesystem::current_path(ignored),
           .look_at = dir_facts,
-          .find_etcd_stores = etcd_stores_in_volumes};
+          .find_stores = stores_in_volumes};
 }
 
 }  // namespace quorate

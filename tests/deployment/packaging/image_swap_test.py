@@ -278,6 +278,11 @@ class StartScripts(SwapCase):
     def test_a_subdirectory_in_an_unusual_volume(self):
         self.check_advice(self.filled("v:/srv", self.FLAG % "/srv/a/b/c" + "/node1"))
 
+    def test_a_store_in_our_format_as_after_a_restore(self):
+        service = Service(["v:/srv"], entry_point=["sh", "-ec", self.FLAG % "/srv/data"])
+        self.put("ours", replace(service, variables=["ETCD_DATA_DIR=/srv/data"]))
+        self.assertIn("Set ETCD_DATA_DIR=/srv/data ", self.refused(service))
+
     def test_a_generated_configuration_file(self):
         self.check_advice(self.filled("v:/srv", "echo data-dir: ${ETCD_DATA_DIR:-/srv} >/file; "
                                       "exec /server --config-file=/file"))

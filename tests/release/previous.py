@@ -12,6 +12,12 @@ COMMIT = "8f65f10d"
 # An entry excuses one test case or one command. An entry for a whole test or page fails the check,
 # and so does one that no longer differs. Reworded texts belong in docs/upgrade.md instead.
 ACCEPTED: dict[tuple[str, str], str] = {
+    ("tests", "ctl_backup_past DirectoryTest.test_a_snapshot_has_the_changes_since_its_compaction"):
+        "it expects an error for a revision that `history` lists; that revision is now read",
+    ("tests", "ctl_browse_when Log.test_wrong_times_are_refused"):
+        "it expects `diff` to refuse --from-time with --from-file, which now selects a state",
+    ("tests", "ctl_browse_when_etcd Log.test_wrong_times_are_refused"):
+        "it expects `diff` to refuse --from-time with --from-file, which now selects a state",
     ("tests", "in_place InPlace.test_etcd_was_started_on_a_directory_of_an_earlier_release"):
         "it deletes member/snap as a file; start scripts removed members that lacked snap/db",
     ("tests", "in_place InPlace.test_data_of_both_programs_is_refused"):

@@ -66,10 +66,10 @@ class Edit final : public BrowseCommand {
                        .summary = "Change a value in your editor",
                        .description = "Opens the value in $VISUAL, $EDITOR or vi, and saves it if "
                                       "nobody else has changed the key.\n"
-                                      "Otherwise your text stays in a file. The key keeps its "
-                                      "lease, and the value keeps its line endings,\n"
-                                      "its final newline or the lack of one, and its encoding. A "
-                                      "missing key is created.",
+                                      "If the key has changed, your text is kept in a file. A "
+                                      "missing key is created.\n\n"
+                                      "The key keeps its lease. The value keeps its encoding, its "
+                                      "line endings, and its final newline\nor the lack of one.",
                        .examples = "  quoratectl edit app/config.yaml\n"
                                    "  EDITOR='code --wait' quoratectl edit app/config.yaml",
                        .group = Group::key_value}} {

@@ -123,7 +123,7 @@ SnapshotRestore::SnapshotRestore(const v3::OutputFlags& output)
   flags().add("revision", state_.revision, "Restore the keys as they were at this revision");
   flags().add("time", state_.time, "Restore an archive as of this local time: '2026-12-24 14:05'");
   flags().add("point", state_.point,
-              "Restore exactly this restore point, as --dry-run and ls print it");
+              "Restore exactly this restore point, as printed by --dry-run or `snapshot ls`");
   flags().add("history", state_.history, "The history to restore, if the backups have several");
   flags().add("ignore-gap", state_.ignores_gap,
               "Restore the nearest earlier state if the backups lack the requested one");

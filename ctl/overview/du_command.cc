@@ -63,8 +63,9 @@ class DuCommand final : public v3::ClientCommand {
                          "  quoratectl du /registry/ --depth=2\n"
                          "  quoratectl du --separator=: --limit=5 -w json",
              .group = Group::key_value}} {
-    flags().add("depth", depth_,
-                "levels of folders below the prefix; without this flag, a lone folder is opened");
+    flags().add(
+        "depth", depth_,
+        "levels of folders below the prefix; without this flag, a single folder is expanded");
     flags().add("limit", limit_, "show this many entries, and sum up the rest");
     flags().add("separator", separator_, "the separator between folder names");
     source_.add_to(flags());

@@ -247,15 +247,24 @@ output. The file appears only when it is complete. A name that ends with .gz or 
 compresses it. `import` reads it.
 
 Text stays readable; other bytes are in base64. A key with a lease gets a ttl: the seconds left.
-A .properties or .env file has the names without [prefix], and holds only text without a lease.
-Its old comments are lost. If an old line began with `export`, all new lines do. A .env file
-cannot hold a name with other characters than letters, digits, _ . and -, a control character
-other than a tab or a newline, or a backquote in a value that needs double quotes. Export warns
-of a name that shells reject, and of a value that needs backslash escapes.
 
-Without --format, a new file with another format's extension, such as keys.csv, gets JSON lines
-and a warning. So does a name like etcd.env.bak, if the file holds records, or is new and the
-keys do not fit. dotenv's own names, such as .env.local, always get settings.
+In .properties and .env files:
+- The names do not include [prefix].
+- The values must be text, and the keys must have no lease.
+- The comments of an existing file are lost.
+
+In .env files:
+- A name may contain only letters, digits, underscores, dots and hyphens.
+- A value cannot contain control characters, except for tabs and newlines.
+- A value that needs double quotes cannot contain a backquote.
+- If a line of the existing file begins with `export`, all new lines do.
+- A warning is printed if shells would reject a name, or if a value needs backslash escapes.
+
+Without --format, the file's name selects the format:
+- A new file with an unsupported extension, such as keys.csv, gets JSON lines and a warning.
+- dotenv's own names, such as .env.local, always get the .env format.
+- A name like etcd.env.bak gets JSON lines and a warning if the file already holds records, or if
+  the file is new and the .env format cannot hold the keys.
 
 `export` warns if it overwrites an unrecognised text file, or a file with a byte-order mark.)";
 

@@ -106,8 +106,16 @@ void Run::end_changes(const Coverage& coverage, std::int64_t oldest, JsonList& j
 
 std::string Run::command(const std::string& words) const {
   std::string line = program + ' ' + words;
-  if (sources.backup)
-    line += " --from-file " + shell_word(sources.backup->reader().options().argument);
+  if (!sources.backup) return line;
+  const auto add = [&](const char* flag, const std::string& value) {
+    if (!value.empty()) line += fmt::format(" --{} {}", flag, shell_word(value));
+  };
+  const offline::ReaderOptions& options = sources.backup->reader().options();
+  add("from-file", options.argument);
+  add("history", options.history);
+  add("source-wal-dir", options.source.wal_dir);
+  for (const std::string& file : options.source.identity_files) add("identity", file);
+  if (options.source.skips_hash_check) line += " --skip-hash-check";
   return line;
 }
 

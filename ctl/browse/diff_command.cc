@@ -155,10 +155,10 @@ class Diff final : public BrowseCommand {
 
  private:
   [[nodiscard]] bool names_old_state() const { return from_ != 0 || from_time_.was_given(); }
+  [[nodiscard]] bool names_new_state() const { return to_ != 0 || to_time_.was_given(); }
 
   [[nodiscard]] ServerUse server_use() const override {
-    const bool names_both = names_old_state() && (to_ != 0 || to_time_.was_given());
-    return names_both ? ServerUse::none : ServerUse::reads;
+    return names_old_state() && names_new_state() ? ServerUse::none : ServerUse::reads;
   }
 
   [[nodiscard]] std::string mistake(const std::vector<std::string>& args) const override {
@@ -177,6 +177,15 @@ class Diff final : public BrowseCommand {
   }
 
   Status browse(const Run& run, const std::vector<std::string>& args) override {
+    // With the flags of `undo`, the end of the backups would be the old side, and a deleted key
+    // would be shown as created.
+    if (has_backup() && run.sources.backup->reader().is_folder() && names_new_state() &&
+        !names_old_state()) {
+      return Error{
+          Code::invalid_argument,
+          "with a backup directory or a bucket, --to-time and --to-revision need a start. To "
+          "compare an earlier state with the server, use --from-time or --from-revision instead"};
+    }
     const Scope scope{args.empty() ? "" : args[0], is_exact_};
     const auto from = run.source().select_readable(scope, from_time_, from_);
     if (!from) return from.error();

@@ -98,9 +98,6 @@ class LogListing {
     }
     coverage.has_more = has_more_;
     run_.end_changes(coverage, oldest_, json_);
-    if (coverage.last_revision != 0 && (query_.span.until || query_.span.last != 0)) {
-      run_.context.err() << "Warning: the backups end before the requested range does\n";
-    }
   }
 
   const Run& run_;

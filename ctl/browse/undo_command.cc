@@ -98,6 +98,16 @@ class Undoing {
     return options_.time ? options_.time->time_since_epoch().count() : 0;
   }
 
+  [[nodiscard]] std::string selection_advice(const Scope& scope) const {
+    if (scope.is_exact && scope.prefix.ends_with('/')) return "For a prefix, omit --exact";
+    if (!options_.pattern && scope.prefix.find_first_of("*?") != std::string::npos)
+      return "For * and ? as wildcards, add --pattern";
+    return fmt::format(
+        "Check the prefix, the backup and its time: `{}` lists its keys. To delete the keys, use "
+        "`del`",
+        run_.command(fmt::format("ls --rev {}", options_.revision)));
+  }
+
   // A backup's revisions may mean nothing to the server: it may be of another cluster, or from
   // before a restore. So the plan compares only values and leases.
   Status introduce_backup(const Scope& scope) {
@@ -106,9 +116,8 @@ class Undoing {
                              [this](const auto* each) { return selects(each->first); })) {
       note_included_change(scope);
       return Error{Code::not_found,
-                   fmt::format("the backup has none of these keys at revision {}. Check the backup "
-                               "and its time; to delete the keys, use `del`{}",
-                               facts.revision, kNothingChanged)};
+                   fmt::format("the backup has none of these keys at revision {}. {}{}",
+                               facts.revision, selection_advice(scope), kNothingChanged)};
     }
     std::string when = ", and does not record its time";
     if (facts.file_time != 0)
@@ -343,9 +352,9 @@ class Undo final : public BrowseCommand {
     flags().add("range", is_range_, "take two keys, and restore from the first up to the second");
     flags().add("from-key", is_from_key_, "restore all keys greater than or equal to <prefix>");
     flags().add("pattern", is_pattern_, "restore the keys that match <prefix>, a pattern as in ls");
-    flags().add("ignore-gone-leases", options_.ignores_gone_leases,
-                "also restore keys whose lease is gone; such a key keeps the lease that it has "
-                "now, or has none");
+    flags().add(
+        "ignore-gone-leases", options_.ignores_gone_leases,
+        "also restore keys whose lease is gone; such a key keeps its current lease, if any");
     add_backup_flags();
   }
 

@@ -1,5 +1,9 @@
 #include "ctl/offline/wanted_state.h"
 
+#include <cerrno>
+#include <unistd.h>
+
+#include "common/text/go_text.h"
 #include "common/text/typed_time.h"
 #include "ctl/offline/bucket_backups.h"
 #include "ctl/shell/io/progress_line.h"
@@ -46,6 +50,16 @@ Status plan_from_bucket(const std::string& url, const backup::Wanted& wanted,
   return bucket->download(
       wanted, {*identities, kept.path(), is_cancelled, err},
       [&](const backup::Catalog& catalog) { return plan_from(catalog, wanted, state); });
+}
+
+// A mistyped path, or a directory that only the server's user may read, is not the flag's fault.
+std::string why_not_a_folder(const std::string& argument) {
+  const SourceKind kind = source_kind(argument);
+  if (kind == SourceKind::url) return ". Check the prefix. For a single snapshot, omit the flag";
+  if (kind != SourceKind::standard_input && ::access(argument.c_str(), R_OK) != 0)
+    return std::string{", or cannot be read: "} + go_errno(errno);
+  if (kind == SourceKind::other_directory) return ": it holds no backups";
+  return ". For a single snapshot or a stopped member, omit the flag";
 }
 
 }  // namespace
@@ -98,7 +112,7 @@ Outcome<> check_for_folder(const SourceOptions& source) {
 Failure needs_folder(const std::string& flag, const std::string& argument) {
   return bad_args("--" + flag +
                   " needs a server's --backup-dir or --backup-url as the source, and " + argument +
-                  " is neither");
+                  " is neither" + why_not_a_folder(argument));
 }
 
 bool is_bucket(const std::string& folder, const std::string& history) {

@@ -203,6 +203,14 @@ Status BackupReader::read_file(FunctionRef<Status(const SnapshotSource&)> read) 
     file_.emplace(std::move(*opened));
   }
   const SnapshotSource& file = *file_;
+  if (const auto opened = boltfile::File::open(file.path()); !opened) {
+    if (opened.error().code != Code::data_loss) return file.named(opened.error());
+    return Error{
+        Code::data_loss,
+        fmt::format(
+            "{} is truncated, corrupt or not a snapshot: {}. If `export` wrote it, use `import`",
+            file.name(), opened.error().message)};
+  }
   auto hash = file.check_hash_meanwhile(options_.source);
   const Status done = read(file);
   if (Status intact = hash.get(); !intact) return intact;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/fs/posix_disk.h"
+#include "common/text/typed_time.h"
 #include "ctl/offline/bucket_backups.h"
 #include "ctl/offline/snapshot_rows.h"
 #include "ctl/offline/wanted_state.h"
@@ -81,6 +82,11 @@ Status HistoryJoiner::add_base(const backup::SnapshotInfo& snapshot) {
     query_.after = std::max(query_.after, snapshot.point.revision.value());
   reached_ = snapshot.point.index;
   is_past_time_ = second_of(snapshot.point) > query_.until;
+  if (is_past_time_ && known_ == 0) {
+    scan_.warn("the backups begin after the requested range, with " +
+               backup::describe(snapshot.point));
+  }
+  latest_ = std::max(latest_, std::optional{snapshot.point.time});
   return add_snapshot(snapshot.path.string());
 }
 
@@ -101,6 +107,7 @@ Result<Index> HistoryJoiner::add_archive(const backup::History& history,
     if (read) read = scan_.advance(backup::kBlockHeadBytes + payload.size());
     if (!read) return read.error();
     known_ = std::max(known_, head.end.revision.value());
+    latest_ = std::max(latest_, std::optional{head.end.time});
     return true;
   };
   const auto end = backup::walk_archive(disk, history.segments, from, take_block);
@@ -182,6 +189,15 @@ Coverage HistoryJoiner::finish() {
   if (is_done()) return coverage_;
   if (gap_) coverage_.gaps.push_back({known_, 0, gap_->why});
   coverage_.last_revision = known_;
+  // An empty list from a stale copy must not pass for a time without changes.
+  const bool has_end = query_.last != INT64_MAX || query_.until != INT64_MAX;
+  const bool begins_later =
+      known_ < query_.after ||
+      (latest_ && std::chrono::system_clock::to_time_t(*latest_) < query_.since);
+  if (has_end || begins_later) {
+    scan_.warn("the backups end before the requested range does, with revision " +
+               std::to_string(known_) + (latest_ ? " of " + local_time(*latest_) : ""));
+  }
   return coverage_;
 }
 

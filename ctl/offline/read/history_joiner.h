@@ -39,6 +39,7 @@ class HistoryJoiner {
   Coverage coverage_;
   std::int64_t known_ = 0;  // the last revision that was read
   Index reached_;
+  std::optional<Clock::Wall> latest_;  // of all that was read; a single snapshot has no time
   bool is_past_time_ = false;
   std::optional<backup::Gap> gap_;           // that ends what was read so far
   std::set<std::string, std::less<>> live_;  // the selected keys that exist at `known_`

@@ -3,6 +3,7 @@
 import gzip
 import json
 import pathlib
+import shlex
 
 from past_case import PastCases
 from random_reads import RandomReads, compare
@@ -29,6 +30,27 @@ class DirectoryTest(PastCases, MemberCase):
         done = self.history()
         self.assertRegex(done.stdout, r"^revision 2: created, .*\n  first\n$")
         self.assertIn("changes after revision 2 may be missing", done.stderr)
+
+    def test_the_error_says_what_is_wrong_with_the_source(self):
+        self.assertIn("no such file", self.read("log", "--since=1h", status=128).stderr)
+        pathlib.Path(self.source).mkdir()
+        self.assertIn("holds no backups", self.read("log", "--since=1h", status=128).stderr)
+        self.source = self.path("keys.json")
+        pathlib.Path(self.source).write_text('{"key":"k","value":"v"}\n')
+        self.assertIn("omit the flag", self.read("log", "--since=1h", status=128).stderr)
+        self.assertRegex(self.read("ls", status=1).stderr, "keys.json .*not a snapshot.*`import`")
+
+    def test_an_undo_without_keys_says_how_to_find_them(self):
+        member = self.single(*self.flags)
+        self.await_backup(1)
+        self.await_backup(member.put("a/k", "v"))
+        history = next(pathlib.Path(self.source).glob("archive-*")).name.removeprefix("archive-")
+        self.read_flags = "--to-revision=2", f"--history={history}"
+        self.assertIn("omit --exact", self.undo(member, "a/", "--exact", status=1).stderr)
+        self.assertIn("add --pattern", self.undo(member, "a/*", status=1).stderr)
+        advice = shlex.split(self.undo(member, "/a/", status=1).stderr.split("`")[1])
+        self.assertIn(history, advice)
+        self.assertEqual(ctl_output(*advice[1:]), "a/\n")
 
     def test_a_snapshot_has_the_changes_since_its_compaction(self):
         member = self.single()

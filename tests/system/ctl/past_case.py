@@ -122,6 +122,8 @@ class PastCases:
         self.assertRegex(self.read("log", f"--until={before}").stdout, r"KEY\n +2 .* k\n$")
         self.assertEqual(self.read(endpoints(member), "diff", "k", f"--from-time={before}").stdout,
                          "deleted k\n- precious\n")
+        reversed_diff = self.read(endpoints(member), "diff", f"--to-time={before}", status=1)
+        self.assertIn("use --from-time", reversed_diff.stderr)
         self.assertIn("add --to-revision or --to-time", self.undo(member, "k", status=1).stderr)
         self.assertIn("use --to-revision 2",
                       self.undo(member, "k", "--to-revision=3", status=1).stderr)
@@ -134,6 +136,19 @@ class PastCases:
         self.assertIn("the backup is of cluster",
                       self.undo(stranger, "--all", "--to-revision=4").stderr)
         self.assertEqual(stranger.get("other"), "v")
+
+    def test_a_range_outside_the_backups_is_not_shown_as_free_of_changes(self):
+        member = self.single(*self.flags)
+        self.await_backup(1)
+        self.await_backup(member.put("k", "v"))
+        member.stop()
+        for flag in (f"--since={int(time.time()) + 1}", "--from-revision=3", "--to-revision=3"):
+            self.assertIn("end before the requested range does, with revision 2 of 2",
+                          self.read("log", flag).stderr)
+        self.assertIn("begin after the requested range, with revision 1 of 2",
+                      self.read("log", "--until=1h").stderr)
+        for flag in ("--since=1h", "--from-revision=2", "--to-revision=2"):
+            self.assertEqual(self.read("log", flag).stderr, "")
 
     def test_a_key_that_is_older_than_the_backups_and_deleted_between_them(self):
         member = self.single()

@@ -15,7 +15,9 @@
 
 #include "common/ensure.h"
 #include "common/fs/descriptor.h"
+#include "common/fs/durable.h"
 #include "common/fs/held_directory.h"
+#include "common/fs/posix_disk.h"
 
 namespace quorate::net {
 namespace fs = std::filesystem;
@@ -84,11 +86,13 @@ Owned<X509> make_certificate(EVP_PKEY* key, const std::vector<std::string>& host
 }
 
 void make_directories(const fs::path& dir) {
-  fs::path made;
+  PosixDisk disk;
+  fs::path path;
   for (const fs::path& part : dir) {
-    made /= part;
-    if (held::is_directory(made) || held::mkdir(made.c_str(), S_IRWXU) == 0) continue;
-    refuse(dir, std::generic_category().message(errno).c_str());
+    path /= part;
+    if (held::is_directory(path)) continue;
+    const Status made = make_dir_durably(disk, path);
+    if (!made) refuse(dir, system_reason(made.error()).c_str());
   }
 }
 

@@ -19,6 +19,7 @@ import unittest
 from support import server as server_process
 from support.ports import free_port
 from support.program import take_program
+from support.slow_disk import is_strace_allowed
 from support.waiting import WAIT_SECONDS, wait_for
 
 SERVER = take_program("--server")
@@ -412,6 +413,23 @@ class Names(unittest.TestCase):
             self.assertNotIn("quorate", help_text.stdout + help_text.stderr)
             refusal = run("--log-level=error", "--heartbeat-interval=0").stderr
             self.assertEqual(refusal, "etcd: --heartbeat-interval must be >0 (set to 0ms)\n")
+
+
+@unittest.skipUnless(is_strace_allowed(), "strace cannot trace here")
+class SharedParentTest(unittest.TestCase):
+    def test_two_servers_create_the_parent_of_their_directories_at_once(self):
+        slow_mkdir = ["strace", "-D", "-o/dev/null", "-einject=mkdirat:delay_enter=1s:when=1"]
+        for flags in ([], ["--auto-tls"]):
+            directory = self.enterContext(tempfile.TemporaryDirectory())
+            servers = [self.enterContext(server_process.Server(SERVER, directory, name, *flags))
+                       for name in "ab"]
+            for server in servers:
+                server.directory = os.path.join(directory, "parent", server.name)
+                server.forms([server])
+                urls = f"--listen-client-urls={server.url},https://127.0.0.1:{free_port()}"
+                server.spawn(*[urls] if flags else [], through=slow_mkdir)
+            for server in servers:
+                server.await_ready()
 
 
 if __name__ == "__main__":

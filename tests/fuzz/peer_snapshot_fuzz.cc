@@ -4,6 +4,7 @@
 
 #include "common/crc32c.h"
 #include "common/rng.h"
+#include "common/sys/event_loop.h"
 #include "server/backend/snapshot/etcd_snapshot.h"
 #include "server/backend/snapshot/sqlite_snapshot.h"
 #include "server/datadir/open/data_dir.h"

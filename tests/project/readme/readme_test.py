@@ -102,6 +102,11 @@ TIMEOUT = f"--command-timeout={WAIT_SECONDS // 2}s"
 SHIM = """#!/bin/sh
 # A context has its own settings. A hint would repeat any flag, and the program's path.
 [ -z "$QUORATECTL_CONTEXT" ] || PATH="$(dirname {program}):$PATH" exec "${{0##*/}}" "$@"
+# On a busy machine, a login may take longer than the default.
+case " $* " in
+  *" --v2 "* | *" context "*) ;;
+  *" --user="* | *" --user "*) set -- --dial-timeout=30s "$@" ;;
+esac
 case " $* " in
   *" --config-file"* | *" --v2 "*"{flag}"* | *" {flag}"*" --v2 "*) exec {program} "$@" ;;
   *" {flag}"* | *" --context"*) exec {program} {timeout} "$@" ;;

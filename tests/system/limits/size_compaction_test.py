@@ -93,8 +93,9 @@ class SizeCompactionTest(AccessCase):
 
         with concurrent.futures.ThreadPoolExecutor(8) as pool:
             writers = [pool.submit(write, number) for number in range(8)]
-            wait_for("half is written",
-                     lambda: is_half_done.is_set() or any(each.done() for each in writers))
+            for each in writers:
+                each.add_done_callback(lambda _: is_half_done.set())
+            is_half_done.wait()  # each put has a timeout
             leader.kill()
             newest = max(each.result() for each in writers)
         self.assertEqual(newest, 10 * PER_QUOTA + 1)

@@ -12,7 +12,7 @@ from support.clients.v2_client import ask, begin, statistics
 from support.encoding import b64
 from support.member import MEGABYTE, Member
 from support.program import arguments
-from support.waiting import Wrong, expect, wait_for
+from support.waiting import WAIT_SECONDS, Wrong, expect, wait_for
 
 MEMORY = 48 * MEGABYTE
 # Larger than the socket buffers, and 300 MB for all clients together.
@@ -26,7 +26,10 @@ def first_line(client):
 
 
 def crowd(member, method, path, body=""):
-    return [begin(member, method, path, body) for _ in range(CLIENTS)]
+    clients = [begin(member, method, path, body) for _ in range(CLIENTS)]
+    for client in clients:
+        client.sock.settimeout(5 * WAIT_SECONDS)  # the last response waits for all the others
+    return clients
 
 
 def when_counted(member, name):

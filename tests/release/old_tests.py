@@ -59,7 +59,7 @@ def _run(rig: Tree, tree: Tree, log_name: str, *arguments: str) -> dict[str, Out
         results.unlink(missing_ok=True)
         done = run_logged(log_name, "meson", "test", "-C", rig.built, "--no-rebuild",
                           "--print-errorlogs", f"--timeout-multiplier={TIMEOUT_MULTIPLIER}",
-                          "--suite=quorate:", *arguments,  # of every tier
+                          *arguments,
                           MESON_TESTTHREADS=os.environ.get("MESON_TESTTHREADS", str(at_once)))
         tests = results.read_text().splitlines() if results.exists() else []
     if not tests:
@@ -90,7 +90,13 @@ def check_tests(subject: Subject) -> Findings:
     def run(tree: Tree, log_name: str, names: Sequence[str]) -> dict[str, Outcome]:
         rig.programs(*(str(tests[name].relative_to(rig.built)) for name in names
                        if tests[name].is_relative_to(rig.built)))
-        return _run(rig, tree, log_name, *names)
+        # Since 0.7, Meson runs only the quick tier by default. Earlier tests have no tier.
+        has_tiers = "quorate:slow" in (rig.built / "meson-info/intro-tests.json").read_text()
+        tiers = ["--suite=quick", "--suite=slow"] if has_tiers else []
+        outcomes = _run(rig, tree, log_name, *tiers, *names)
+        if missing := set(names) - set(outcomes):
+            raise CannotRun(f"Meson has left out {len(missing)} tests, such as {min(missing)}")
+        return outcomes
     return _compare(subject, "tests", list(tests), run)
 
 

@@ -35,7 +35,9 @@ bool is_one_yaml_document(const std::string& text) {
 
 void check_kube_value(std::string_view value) {
   for (const kube::Format format : {kube::Format::yaml, kube::Format::json}) {
-    const auto document = kube::decode(value, {format, format == kube::Format::json, 1});
+    const auto document = kube::decode(value, {.format = format,
+                                               .shows_managed_fields = format == kube::Format::json,
+                                               .resource_version = 1});
     ensure_no_controls(document.error().message);
     if (!document) continue;
     ENSURE(kube::form_of(value) != kube::Form::protobuf || kube::is_intact_envelope(value));
@@ -46,6 +48,11 @@ void check_kube_value(std::string_view value) {
     } else if (kube::form_of(value) == kube::Form::cbor) {  // JSON may have numbers beyond a double
       ENSURE(json::Value::parse(document->text).exists());
     }
+  }
+  if (auto document = kube::decode(value, {.is_for_diff = true})) {
+    ENSURE(is_one_yaml_document(document->text));
+    std::erase(document->text, '\t');
+    ensure_no_controls(document->text);
   }
   ENSURE(kube::managers_of_change(value, value).empty());
   for (const std::string& name : kube::managers_of_change("", value)) ensure_no_controls(name);

@@ -23,6 +23,13 @@ def v2(member, key, value=None):
 
 
 class PointCase(BucketCase):
+    def archiving(self, *flags):
+        """An archive may begin with a gap. Waits until a further snapshot has closed it."""
+        live = self.single(*self.flags, *flags)
+        wait_for("the bucket is current",
+                 lambda: live.metric("quorate_backup_bucket_age_seconds") == 0)
+        return live
+
     def trial(self, source, *flags):
         return json.loads(self.succeeds("snapshot", "restore", source, self.identity, "--dry-run",
                                         "-w", "json", *flags))
@@ -56,8 +63,7 @@ class PointCase(BucketCase):
 class PointTest(PointCase):
     def test_a_point_has_the_changes_after_the_last_put_while_the_backups_grow(self):
         sources = (self.url, self.path("backups"))
-        live = self.single(*self.flags, f"--backup-dir={sources[1]}")
-        self.await_uploaded(1)
+        live = self.archiving(f"--backup-dir={sources[1]}")
         live.await_line("made a backup")
         revision = live.put("colour", "blue")
         node = v2(live, "leader", "one")
@@ -149,8 +155,7 @@ class LeftOutTest(PointCase):
             self.assertNotIn(old + " of", self.left_out(source, f"--history={new}"))
 
     def test_a_copy_is_checked_like_the_bucket_and_a_state_behind_a_gap_is_named(self):
-        live = self.single(*self.flags)
-        self.await_uploaded(1)
+        live = self.archiving()
         for colour in ("blue", "red"):
             self.await_uploaded(last := live.put("colour", colour))
         stop(live)
@@ -191,13 +196,12 @@ class LeftOutTest(PointCase):
 
     def test_a_snapshot_hides_no_copy_of_the_bucket(self):
         backups = pathlib.Path(self.path("backups"))
-        live = self.single(*self.flags, f"--backup-dir={backups}")
-        self.await_uploaded(1)
+        live = self.archiving(f"--backup-dir={backups}")
         live.await_line("made a backup")
         self.await_uploaded(last := live.put("colour", "blue"))
         stop(live)
         copy = pathlib.Path(self.copy())
-        packed, = copy.glob("*/snapshots/*")
+        packed = max(copy.glob("*/snapshots/*"))
         snapshot = run("zstd", "-d", given=run("age", "-d", "-i", self.key_file, packed))
         history = f"--history={packed.parents[1].name[-12:]}"
         restore = ("snapshot", "restore", self.identity, "--dry-run")

@@ -1,7 +1,7 @@
 #include "common/cli/command.h"
 
 #include <algorithm>
-#include <deque>
+#include <list>
 #include <numeric>
 #include <utility>
 
@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "common/cli/respell.h"
+#include "common/ensure.h"
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 
@@ -24,7 +25,6 @@ std::string invalid_value(Syntax syntax, const Flag& flag, const Marked& use, co
                      go_quoted(use.value), flag.is_bool() ? "" : "flag ", use.name, error.message);
 }
 
-// CLI11's own look-up copies the name for each comparison, and a command makes hundreds.
 bool has_form(const Flag& flag, std::string_view form) {
   if (!form.starts_with("--"))
     return form.size() == 2 && form[0] == '-' && form.substr(1) == flag.alias;
@@ -32,58 +32,85 @@ bool has_form(const Flag& flag, std::string_view form) {
   return form == flag.name || (form.size() > 1 && form == flag.alias);
 }
 
-}  // namespace
+// This constructor leaves out CLI11's --help, which would take --help=false for a request.
+struct Parser : CLI::App {
+  Parser(const std::string& summary, const std::string& name) : CLI::App{summary, name, nullptr} {}
+};
 
-struct Command::App : CLI::App {
-  // This constructor leaves out CLI11's --help, which would take --help=false for a request.
-  App(Command& command, const std::string& use)
-      : CLI::App{command.about_.summary, use.substr(0, use.find(' ')), nullptr}, owner{command} {}
-
-  // Makes the options when they are first needed. A run needs those of a few commands only.
-  App& with_options() {
-    while (options.size() < flags.size()) {
-      const Flag& flag = flags[options.size()];
-      const auto on_use = [this, &flag](const CLI::results_t& results) {
-        const Marked use = unmark(results.back());
-        const Status done = flag.set(use.value);
-        if (done) return true;
-        throw CLI::ValidationError{invalid_value(owner.syntax_, flag, use, done.error())};
-      };
-      const char* dashes = flag.alias.empty() ? "" : flag.alias.size() == 1 ? ",-" : ",--";
-      const CLI::Option* option =
-          add_option("--" + flag.name + dashes + flag.alias, CLI::callback_t{on_use}, flag.help)
-              ->expected(flag.is_bool() ? 0 : 1)
-              ->trigger_on_parse()
-              ->type_name(flag.type)
-              ->default_str(flag.default_text)
-              ->group(flag.group);
-      options.push_back(option);
-    }
-    return *this;
+struct Declared {
+  // A copy that shares the functions, because they may have state.
+  [[nodiscard]] Flag current() const {
+    return {.name = flag.name,
+            .alias = flag.alias,
+            .type = flag.type,
+            .help = flag.help,
+            .default_text = flag.default_text,
+            .group = flag.group,
+            .set = std::ref(flag.set),
+            .text = std::ref(flag.text),
+            .was_given = option != nullptr && option->count() > 0};
   }
 
-  [[nodiscard]] Flag flag_of(const CLI::Option& option) const {
-    const Flag& declared = *std::ranges::find(flags, option.get_lnames()[0], &Flag::name);
-    return {.name = declared.name,
-            .alias = declared.alias,
-            .type = option.get_type_name(),
-            .help = option.get_description(),
-            .default_text = option.get_default_str(),
-            .group = option.get_group(),
-            .set = std::ref(declared.set),
-            .text = std::ref(declared.text),
-            .was_given = option.count() > 0};
+  Flag flag;
+  const CLI::Option* option = nullptr;
+};
+
+}  // namespace
+
+// CLI11 learns only of the commands and flags that a line uses. Its objects for all of them would
+// take much of the time of a short command.
+struct Command::App {
+  explicit App(Command& command)
+      : owner{command}, name{command.about_.use.substr(0, command.about_.use.find(' '))} {}
+
+  CLI::App& make_parser() {
+    if (parser != nullptr) return *parser;
+    parser = std::make_unique<Parser>(owner.about_.summary, name);
+    parser->allow_extras()->fallthrough(owner.syntax_ == Syntax::pflag);
+    if (parent != nullptr) {
+      parent->app_->make_parser().add_subcommand(CLI::App_p{owner.app_, parser.get()});
+    }
+    return *parser;
+  }
+
+  // Requires: `form` names an own or inherited flag.
+  void make_option(std::string_view form) {
+    Declared* declared = find_own(form);
+    if (declared == nullptr) return parent->app_->make_option(form);
+    if (declared->option != nullptr) return;
+    const Flag& flag = declared->flag;
+    const auto on_use = [this, &flag](const CLI::results_t& results) {
+      const Marked use = unmark(results.back());
+      const Status done = flag.set(use.value);
+      if (done) return true;
+      throw CLI::ValidationError{invalid_value(owner.syntax_, flag, use, done.error())};
+    };
+    declared->option = make_parser()
+                           .add_option("--" + flag.name, CLI::callback_t{on_use}, flag.help)
+                           ->expected(flag.is_bool() ? 0 : 1)
+                           ->trigger_on_parse();
+  }
+
+  Declared* find_own(std::string_view form) {
+    for (Declared& each : flags) {
+      if (has_form(each.flag, form)) return &each;
+    }
+    return nullptr;
+  }
+
+  [[nodiscard]] bool inherits_flags() const {
+    return owner.syntax_ == Syntax::pflag && parent != nullptr;
   }
 
   Command& owner;
-  std::deque<Flag> flags;  // as declared; the options point to them
-  // Only this command's. Newer releases of CLI11 also list and find those of the parent.
-  std::vector<const CLI::Option*> options;
+  std::string name;
+  Command* parent = nullptr;
+  std::list<Declared> flags;  // the options point to them
+  std::unique_ptr<Parser> parser;
 };
 
 Command::Command(About about, Syntax syntax)
-    : about_{std::move(about)}, syntax_{syntax}, app_{std::make_shared<App>(*this, about_.use)} {
-  app_->allow_extras()->fallthrough(syntax == Syntax::pflag);
+    : about_{std::move(about)}, syntax_{syntax}, app_{std::make_shared<App>(*this)} {
   const auto set_help = [this](std::string_view text) -> Status {
     const auto value = parse_go_bool(text);
     wants_help_ = value && *value;
@@ -97,7 +124,7 @@ Command::Command(About about, Syntax syntax)
 Command::~Command() = default;
 
 const std::string& Command::name() const {
-  return app_->get_name();
+  return app_->name;
 }
 
 std::string Command::path() const {
@@ -105,20 +132,18 @@ std::string Command::path() const {
 }
 
 Command* Command::parent() const {
-  auto* above = static_cast<App*>(app_->get_parent());
-  return above == nullptr ? nullptr : &above->owner;
+  return app_->parent;
 }
 
 std::vector<Command*> Command::children() const {
   std::vector<Command*> commands;
-  for (CLI::App* below : app_->get_subcommands([](CLI::App*) { return true; })) {
-    commands.push_back(&static_cast<App*>(below)->owner);
-  }
+  commands.reserve(owned_.size());
+  for (const auto& child : owned_) commands.push_back(child.get());
   return commands;
 }
 
 void Command::add(std::unique_ptr<Command> child) {
-  app_->add_subcommand(child->app_);
+  child->app_->parent = this;
   owned_.push_back(std::move(child));
 }
 
@@ -126,23 +151,25 @@ void Command::add_flag(Flag flag) {
   const Words names = split_commas(flag.name);
   flag.name = names[0];
   if (names.size() > 1) flag.alias = trimmed(names[1]);
-  app_->flags.push_back(std::move(flag));
+  for (const Declared& each : app_->flags) {
+    ENSURE(each.flag.name != flag.name && (flag.alias.empty() || each.flag.alias != flag.alias));
+  }
+  app_->flags.push_back({std::move(flag)});
 }
 
 std::vector<Flag> Command::own_flags() const {
   std::vector<Flag> flags;
-  for (const CLI::Option* option : app_->with_options().options) {
-    if (!option->get_group().empty()) flags.push_back(app_->flag_of(*option));
+  for (const Declared& each : app_->flags) {
+    if (!each.flag.group.empty()) flags.push_back(each.current());
   }
   return flags;
 }
 
 std::vector<Flag> Command::all_flags() const {
   std::vector<Flag> flags = own_flags();
-  if (app_->get_fallthrough() && parent() != nullptr) {
+  if (app_->inherits_flags()) {
     for (Flag& flag : parent()->all_flags()) {
-      if (std::ranges::count(app_->flags, flag.name, &Flag::name) == 0)
-        flags.push_back(std::move(flag));
+      if (app_->find_own("--" + flag.name) == nullptr) flags.push_back(std::move(flag));
     }
   }
   std::ranges::sort(flags, {}, &Flag::name);
@@ -150,17 +177,18 @@ std::vector<Flag> Command::all_flags() const {
 }
 
 std::optional<Flag> Command::find_flag(const std::string& form) const {
-  for (std::size_t i = 0; const Flag& flag : app_->flags) {
-    if (has_form(flag, form)) return app_->flag_of(*app_->with_options().options[i]);
-    ++i;
-  }
-  return app_->get_fallthrough() && parent() != nullptr ? parent()->find_flag(form) : std::nullopt;
+  if (const Declared* own = app_->find_own(form)) return own->current();
+  return app_->inherits_flags() ? parent()->find_flag(form) : std::nullopt;
 }
 
 Result<ParsedWords> Command::parse(const Words& words) {
   const Respelled line = respell(*this, words);
   wants_help_ = false;
-  CLI::App& top = *root().app_;
+  app_->make_parser();
+  for (const std::string& word : line.words) {
+    if (word.starts_with("--")) app_->make_option(word.substr(0, word.find('=')));
+  }
+  CLI::App& top = root().app_->make_parser();
   try {
     top.parse(Words{line.words.rbegin(), line.words.rend()});  // CLI11 reads from the back
   } catch (const CLI::ParseError& error) {

@@ -37,9 +37,18 @@ ctl_dep = declare_dependency(
   dependencies : ctl_command_deps,
 )
 
+# Loading protobuf as a shared library takes a sixth of a short command's time. A package keeps the
+# shared library, for the distribution's security updates. Later archives need other libraries.
+ctl_link_args = []
+if saves_compile_time and protobuf_dep.version().version_compare('<3.22')
+  protobuf_archive = protobuf_dep.get_variable('libdir', default_value : '') / 'libprotobuf.a'
+  ctl_link_args = import('fs').is_file(protobuf_archive) ? [protobuf_archive] : []
+endif
+
 quoratectl = executable(
   'quoratectl', 'main.cc',
   include_directories : root_inc,
+  link_args : ctl_link_args,
   dependencies : [ctl_dep, message_dep],
   install : true,
 )

@@ -9,11 +9,11 @@ namespace {
 
 // /etc/nsswitch.conf and openssl.cnf can name shared libraries, which a static program cannot load
 // safely. So it reads neither file, and uses what is built into glibc and OpenSSL. Runs before
-// Asio's constructors.
+// Asio's constructors. OpenSSL need not free its tables at the exit either, which takes time.
 __attribute__((constructor(101))) void use_only_built_in_modules() {
   ::__nss_configure_lookup("hosts", "files dns");
   ::__nss_configure_lookup("services", "files");
-  ::OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
+  ::OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG | OPENSSL_INIT_NO_ATEXIT, nullptr);
 }
 
 }  // namespace

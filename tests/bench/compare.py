@@ -18,6 +18,7 @@ import time
 from pathlib import Path
 
 import cluster_rows
+import command_rows
 import cost_rows
 import defrag_rows
 import detail
@@ -34,12 +35,14 @@ from results import Results
 from scenario import Effort, Runner, Scenario
 from servers import Contender, Failure
 
+BUILT_CLIENT = "ctl/quoratectl"  # in a build directory
 # These run only with --only.
 LONG_SECTIONS = (*detail.huge_store.SECTIONS, cost_rows.CADENCE_SECTION, defrag_rows.SECTION,
                  size_rows.LARGEST.section)
 EXAMPLES = """examples:
   scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 25 minutes
   scripts/bench --etcd /opt/etcd/etcd --sizes   up to a million keys: five minutes
+  scripts/bench --summary --write               whole commands and the README: six minutes
   scripts/bench --only pods                     Kubernetes' load at full speed: three minutes
   scripts/bench --only defrag --write           measure and publish only the defragmentation
   scripts/bench --only "v2 on" --write          the same for v2, with an etcd before 3.6
@@ -61,13 +64,16 @@ def parse_options() -> argparse.Namespace:
     add("--etcdctl", metavar="PATH", type=program,
         help="default: the one beside that etcd, or else Debian's")
     add("--baseline", metavar="PATH", type=program,
-        help="compare with this quorate instead, on the chief rows")
+        help="compare with this quorate instead, on the chief rows. Its quoratectl is the one "
+        "beside it or in ../ctl, or else today's")
     add("--only", metavar="WORDS", action="append",
         help="the rows with these words in their name or section; may be repeated")
     add("--runs", type=int, metavar="N", help="of each row; default: 2 to 7")
     add("--random-pods", action="store_true", help="pods whose values do not compress")
     add("--sizes", action="store_true", help="reads and lists by the size of the store instead")
     add("--costs", action="store_true", help="only the costs of fixed loads, and the zones")
+    add("--summary", action="store_true",
+        help="only whole commands, and the README's rows except for its disk writes")
     add("--all", action="store_true", help="also the detailed rows, which are not published")
     add("--quick", action="store_true", help="small stores and short loads: only a rough idea")
     add("--gigabytes", type=float, default=Effort.gigabytes, metavar="N",
@@ -86,6 +92,8 @@ def parse_options() -> argparse.Namespace:
         parser.error("--write needs all sizes: leave out --only")
     if options.costs and (options.sizes or options.only):
         parser.error("--costs chooses the rows: leave out --sizes and --only")
+    if options.summary and (options.costs or options.sizes or options.only):
+        parser.error("--summary chooses the rows: leave out --costs, --sizes and --only")
     if options.gigabytes < 0.001:
         parser.error("--gigabytes must be at least 0.001")
     if not (options.etcd or options.baseline or options.saved):
@@ -122,32 +130,39 @@ def etcd_of(options: argparse.Namespace) -> Contender:
 
 
 def contenders_of(options: argparse.Namespace) -> list[Contender]:
-    def quorate(name: str, version: str, path: str) -> Contender:
-        return Contender(name, version, path, options.quoratectl, options.quoratectl, has_v2=True)
+    def quorate(name: str, version: str, server: str, client: str, built: str = "") -> Contender:
+        return Contender(name, version, server, client, client, has_v2=True, built_client=built)
 
     if options.baseline:
-        return [quorate("before", options.baseline, options.baseline),
-                quorate("after", options.quorate, options.quorate)]
+        folder = Path(options.baseline).resolve().parent
+        client = next((str(path) for path in (folder / "quoratectl", folder.parent / BUILT_CLIENT)
+                       if path.exists()), options.quoratectl)
+        return [quorate("before", f"{options.baseline} with {client}", options.baseline, client),
+                quorate("after", options.quorate, options.quorate, options.quoratectl)]
     release = re.search(r"Quorate Version: ([\d.]+)\+?([0-9a-f]*)",
                         output_of(options.quorate, "--version"))
     if not release:
         sys.exit(f"{options.quorate} does not say which Quorate it is")
     own = commit()  # --quorate may name a program of another commit
     version = f"Quorate {release[1]} at commit {own if own.startswith(release[2]) else release[2]}"
-    return [etcd_of(options), quorate("Quorate", version, options.quorate)]
+    return [etcd_of(options), quorate("Quorate", version, options.quorate, options.quoratectl,
+                                      str(figures_pages.ROOT / "build/release" / BUILT_CLIENT))]
 
 
 def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
     wanted = []
     usual = (cluster_rows.SCENARIOS + overload_rows.SCENARIOS + server_rows.SCENARIOS
-             + pod_rows.SCENARIOS + cost_rows.SCENARIOS + zone_rows.SCENARIOS + detail.SCENARIOS
-             + defrag_rows.SCENARIOS + [size_rows.LARGEST])
+             + pod_rows.SCENARIOS + command_rows.SCENARIOS + cost_rows.SCENARIOS
+             + zone_rows.SCENARIOS + detail.SCENARIOS + defrag_rows.SCENARIOS + [size_rows.LARGEST])
     for scenario in size_rows.SCENARIOS if options.sizes else usual:
         if options.only:
             steps = [step for step in scenario.steps
                      if any(words in f"{scenario.section}: {step.name}" for words in options.only)]
         elif options.costs:
             steps = list(scenario.steps) if scenario.section in figures_pages.COST_SECTIONS else []
+        elif options.summary:
+            steps = [step for step in scenario.steps
+                     if figures_pages.is_in_summary(scenario.section, step.name)]
         elif options.sizes:
             steps = list(scenario.steps)
         elif options.baseline and not options.all:
@@ -214,7 +229,8 @@ def compare(options: argparse.Namespace) -> None:
                       datetime.date.today().isoformat(), machine.hardware(directory),
                       is_quick=options.quick)
     published, earlier = directory / "published.json", None
-    has_own_table = options.sizes or options.costs or [each.section for each in scenarios] in (
+    sections = [each.section for each in scenarios]
+    has_own_table = options.sizes or options.costs or options.summary or sections in (
         [each.section for each in defrag_rows.SCENARIOS], [server_rows.V2_SECTION])
     if options.write and options.only and not has_own_table:
         earlier = Results.read(published) if published.exists() else None

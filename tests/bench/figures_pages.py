@@ -1,11 +1,13 @@
 """Shows results as Markdown, and writes them into the pages: docs/performance.md has every
-published row, and shows docs/performance.svg. README.md has a few rows. The sections
-of OWN_MARKERS can be renewed alone."""
+published row, and shows docs/performance.svg. README.md has a few rows of the summary. The summary
+and the other parts in OWN_MARKERS can be renewed alone."""
 
 import dataclasses
 import re
 from pathlib import Path
 
+import cluster_rows
+import command_rows
 import cost_rows
 import defrag_rows
 import server_rows
@@ -16,14 +18,17 @@ from results import OVERLOADED, SATURATED, STALLED, Results, Row, median_with_sp
 ROOT = Path(__file__).resolve().parents[2]
 ALL, SHORT, CHART = ROOT / "docs/performance.md", ROOT / "README.md", ROOT / "docs/performance.svg"
 
-# The README shows these rows of the first table, and a cost in which etcd is better.
+# The README shows these rows of the summary, and a cost in which etcd is better.
 HEADLINES = ("puts, 300 clients", "reads, 300 clients", "pause after kill -9 of the leader",
              "memory of a member")
+COMMAND_HEADLINES = (command_rows.GET, f"{command_rows.SAVE}, {command_rows.MILLION}",
+                     f"{command_rows.RESTORE}, {command_rows.MILLION}")
 COST_HEADLINE = cost_rows.STEADY.disk_row
 COST_SECTIONS = (cost_rows.SECTION, zone_rows.SECTION)
 OWN_MARKERS = {**dict.fromkeys(COST_SECTIONS, "costs"), defrag_rows.SECTION: "defrag",
-               server_rows.V2_SECTION: "v2"}
+               server_rows.V2_SECTION: "v2", command_rows.SECTION: "summary"}
 
+MEDIANS = "\nEach figure is a median, with the lowest and highest run in brackets."
 MARKS = {SATURATED: "†", OVERLOADED: "‡", STALLED: "§"}
 FOOTNOTES = {
     "†": "The load generator was saturated, so the server may be faster than this.",
@@ -57,8 +62,7 @@ def footnotes_of(text: str) -> list[str]:
 def caption_of(results: Results) -> str:
     old, new = results.versions
     caption = (f"{new} vs. {old}, measured on {results.date}.\n"
-               f"Hardware: {results.hardware}.\n"
-               "Each figure is a median, with the lowest and highest run in brackets.")
+               f"Hardware: {results.hardware}.{MEDIANS}")
     if results.is_quick:
         caption += "\n**This was a quick run: the stores had a tenth of their size.**"
     if results.is_loaded:
@@ -73,16 +77,21 @@ def report_of(results: Results) -> str:
     return "\n\n".join([caption_of(results), *tables, *footnotes_of("".join(tables))]) + "\n"
 
 
-def headlines(figures: str, costs: str) -> str:
+def is_in_summary(section: str, name: str) -> bool:
+    return (section == command_rows.SECTION
+            or (section == cluster_rows.SECTION and name in HEADLINES))
+
+
+def headlines(summary: str, costs: str) -> str:
     """The README's table, from two reports. The costs keep their caption if it is another."""
-    caption, first, *_ = figures.split("\n\n")
-    head, rule, *rows = first.splitlines()
-    row_of = {row.split("|")[1].strip(): row for row in rows}
-    table = "\n".join([head, rule, *(row_of[name] for name in HEADLINES if name in row_of),
-                       *(row for row in costs.splitlines() if f"| {COST_HEADLINE} |" in row)])
+    caption = summary.partition("\n\n")[0]
+    head, rule, *rows = (line for line in (summary + costs).splitlines() if line.startswith("|"))
+    table = "\n".join([head.replace(cluster_rows.SECTION, "benchmark"), rule,
+                       *(row for name in (*HEADLINES, *COMMAND_HEADLINES, COST_HEADLINE)
+                         for row in rows if row.startswith(f"| {name} |"))])
     parts = [caption, table, *footnotes_of(table)]
     if (other := costs.partition("\n\n")[0]) not in ("", caption):
-        parts.append(f"The last row: {other}")
+        parts.append("The last row: " + other.replace(MEDIANS, ""))
     return "\n\n".join(parts) + "\n"
 
 
@@ -106,14 +115,25 @@ def shown_in(page: Path, name: str = "figures") -> str:
 
 def readme_figures() -> str:
     """The README's figures, as they follow from docs/performance.md."""
-    return headlines(shown_in(ALL), shown_in(ALL, "costs"))
+    return headlines(shown_in(ALL, "summary"), shown_in(ALL, "costs"))
+
+
+def parts_of(results: Results) -> dict[str, Results]:
+    """The published rows by their markers. The summary repeats a few rows of the main figures, so a
+    run of only the summary must not replace those figures."""
+    rows = results.published().rows
+    summary = [row for row in rows if is_in_summary(row.section, row.name)]
+    parts: dict[str, list[Row]] = {}
+    if rows != summary:
+        for row in rows:
+            parts.setdefault(OWN_MARKERS.get(row.section, "figures"), []).append(row)
+    if summary:
+        parts["summary"] = summary
+    return {name: dataclasses.replace(results, rows=part) for name, part in parts.items()}
 
 
 def write(results: Results) -> None:
-    parts: dict[str, Results] = {}
-    for row in results.published().rows:
-        marker = OWN_MARKERS.get(row.section, "figures")
-        parts.setdefault(marker, dataclasses.replace(results, rows=[])).rows.append(row)
+    parts = parts_of(results)
     for name, part in parts.items():
         replace_between_markers(ALL, name, report_of(part))
     replace_between_markers(SHORT, "figures", readme_figures())

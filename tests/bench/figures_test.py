@@ -7,11 +7,13 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import cluster_rows
+import command_rows
 import cost_rows
 import size_page
 import zone_rows
 from chart import PLOT_LEFT, PLOT_RIGHT, WIDTH, chart_of
-from figures_pages import COST_HEADLINE, HEADLINES, headlines, report_of
+from figures_pages import (COMMAND_HEADLINES, COST_HEADLINE, HEADLINES, headlines, parts_of,
+                           report_of)
 from kv_steps import p99_sample
 from long_checks import Period, Record, checks_of
 from results import (OVERLOADED, SATURATED, Results, Sample, median_with_spread, number,
@@ -109,14 +111,28 @@ class Reports(unittest.TestCase):
         self.assertIn("§ In at least one run, the machine itself stalled", report(0.19, 0.1))
         self.assertNotIn("§", report(0.19, 0.02) + report(0.002, 0.002))
 
-    def test_headlines_come_from_the_first_table(self):
+    def test_headlines_come_from_the_cluster_and_the_commands(self):
         results = add(empty(), HEADLINES[0], "/s", [111], [222])
-        add(results, "another row", "/s", [333], [444], [SATURATED])
         add(results, HEADLINES[0], "/s", [555], [666], section="one server")
-        short = headlines(report_of(results), "")
-        self.assertIn("| 111 | 222 |", short)
-        for part in ("333", "555", "†"):
+        add(results, "another row", "s", [333], [444], [SATURATED], section=command_rows.SECTION)
+        add(results, COMMAND_HEADLINES[0], "ms", [777], [888], section=command_rows.SECTION)
+        short = headlines(report_of(parts_of(results)["summary"]), "")
+        for part in ("| 111 | 222 |", "| 777 | 888 |"):
+            self.assertIn(part, short)
+        for part in ("333", "555", "†", cluster_rows.SECTION):
             self.assertNotIn(part, short)
+
+    def test_a_run_replaces_only_the_tables_that_it_has_measured(self):
+        def names(results):
+            return {marker: [row.name for row in part.rows]
+                    for marker, part in parts_of(results).items()}
+        results = add(empty(), HEADLINES[0], "/s", [1], [2])
+        add(results, "get", "ms", [1], [2], section=command_rows.SECTION)
+        self.assertEqual(names(results), {"summary": [HEADLINES[0], "get"]})
+        self.assertEqual(names(add(results, "lists", "/s", [1], [2])),
+                         {"summary": [HEADLINES[0], "get"], "figures": [HEADLINES[0], "lists"]})
+        self.assertEqual(names(add(empty(), "disk", "MB", [1], [2], section=cost_rows.SECTION)),
+                         {"costs": ["disk"]})
 
     def test_the_headlines_end_with_one_cost(self):
         above = report_of(add(empty(), HEADLINES[0], "/s", [1], [2]))
@@ -135,9 +151,10 @@ class Reports(unittest.TestCase):
         self.assertIn("abc1234", headlines(above.replace("abc1234", "0000000"), costs))
 
     def test_every_headline_is_measured_three_times(self):
-        names = {step.name for scenario in cluster_rows.SCENARIOS for step in scenario.steps
-                 if scenario.repetitions >= 3}
-        self.assertEqual(set(HEADLINES) - names, set())
+        names = {name for scenario in cluster_rows.SCENARIOS + command_rows.SCENARIOS
+                 if scenario.repetitions >= 3
+                 for step in scenario.steps for name in step.name.split("; ")}
+        self.assertEqual({*HEADLINES, *COMMAND_HEADLINES} - names, set())
         steady, = (each for each in cost_rows.SCENARIOS
                    if cost_rows.STEADY.name in [step.name for step in each.steps])
         self.assertGreaterEqual(steady.repetitions, 3)

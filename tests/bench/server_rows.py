@@ -1,11 +1,9 @@
-"""The published rows of one server: rates, snapshots, v2."""
+"""The published rows of one server: rates and v2."""
 
-import os
 import re
-import shutil
 from collections.abc import Iterator, Sequence
 
-from kv_steps import LIST_KEYS, MEDIUM, SMALL, rate
+from kv_steps import LIST_KEYS, SMALL, rate
 from results import Sample
 from scenario import Bench, Outcome, Scenario, Step
 from servers import Failure
@@ -16,20 +14,6 @@ LISTS = f"lists of {LIST_KEYS} keys, 6 clients"
 V2_CLIENTS = 50
 V2_KEYS = [f"/v2/keys/services/{n % 10}/{n}" for n in range(1000)]
 V2_FORM = "value=" + "v" * SMALL.value_bytes
-
-
-def measure_snapshot(bench: Bench) -> Iterator[Sample]:
-    cluster = bench.cluster
-    file, restored = cluster.directory / "snapshot.db", cluster.directory / "restored"
-    saved = bench.run(cluster.contender.client, f"--endpoints={cluster.members[0].endpoint}",
-                      "snapshot", "save", str(file))
-    yield Sample("snapshot save, 200 MB", saved.seconds, "s")
-    os.sync()
-    done = bench.run(cluster.contender.restorer, "snapshot", "restore", str(file),
-                     f"--data-dir={restored}")
-    yield Sample("snapshot restore, 200 MB", done.seconds, "s")
-    file.unlink()
-    shutil.rmtree(restored)
 
 
 def h2load(bench: Bench, paths: Sequence[str], clients: int, requests: int, method: str = "GET",
@@ -69,8 +53,6 @@ SCENARIOS = [
         rate("reads, 300 clients", SMALL, "get", 300, 1.2, is_chief=True),
         rate(LISTS, SMALL, "list", 6, 1.2, is_chief=True),
     ]),
-    Scenario(SECTION, 1, prepare=MEDIUM.fill, budget_seconds=50,
-             steps=[Step("snapshot save and restore", measure_snapshot)]),
     Scenario(V2_SECTION, 1, prepare=fill_v2, needs_v2=True, budget_seconds=20, steps=[
         v2_rate(f"sets, {V2_CLIENTS} clients", "PUT", V2_FORM),
         v2_rate(f"gets, {V2_CLIENTS} clients", "GET"),

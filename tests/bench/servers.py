@@ -37,6 +37,7 @@ class Contender:
     client: str    # saves snapshots
     restorer: str  # restores them
     has_v2: bool
+    built_client: str = ""  # the client of scripts/run, if it is not `client`
 
 
 class Member(Server):

@@ -10,10 +10,10 @@
 #include "common/fs/descriptor.h"
 #include "server/backend/checkpoint.h"
 #include "server/backend/full_disk.h"
+#include "server/backend/index_rows.h"
 #include "server/backend/mapped/preload.h"
 #include "server/backend/page_gaps.h"
 #include "server/backend/sqlite/gathered_writes.h"
-#include "server/backend/tables/row_tally.h"
 #include "server/backend/tables/time_table.h"
 #include "server/backend/verification.h"
 
@@ -22,8 +22,6 @@ namespace {
 
 constexpr std::string_view kApplied = "consistent_index";
 constexpr std::string_view kTerm = "term";
-// Row numbers, revisions and versions stay far below this. The key index uses the bits above.
-constexpr std::int64_t kCountMax = std::int64_t{1} << 60;
 // A backlog of this many checkpoints would keep the writer from committing for seconds.
 constexpr std::size_t kLongBacklog = 8;
 // The free pages that make_space() returns at a time: enough for a batch.
@@ -246,54 +244,10 @@ void BackendWriter::preload() {
 
 std::string BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& take,
                                      RowNumber first) {
-  Statement all{database_,
-                "SELECT row, main, sub, key, create_revision, version, lease, deleted, checksum "
-                "FROM revisions WHERE row >= ?1 ORDER BY row"};
-  all.bind(1, first == RowNumber{} ? std::numeric_limits<std::int64_t>::min() : first.value());
-  RowNumber last;
-  mvcc::RevisionPair newest;
-  std::string corruption;
-  ChecksumCursor checksums{database_};
-  std::optional<RowTally> tally;
-  if (first == RowNumber{}) tally.emplace(database_);
-  while (all.step()) {
-    mvcc::Row::Fields fields;
-    fields.number = RowNumber{all.column(0)};
-    fields.revision = {Revision{all.column(1)}, all.column(2)};
-    fields.create_revision = Revision{all.column(4)};
-    fields.version = all.column(5);
-    fields.kind = all.column(7) != 0 ? mvcc::RowKind::tombstone : mvcc::RowKind::put;
-    fields.lease = LeaseId{all.column(6)};
-    const bool is_valid = !checksums.contradict(fields, all.bytes(3));
-    if (!is_valid && corruption.empty()) corruption = mismatch_at(fields.revision.main);
-    // A lease must not hold a deleted key, whatever the file says. A corrupt one could delete a
-    // key.
-    if (fields.kind != mvcc::RowKind::put || !is_valid) fields.lease = {};
-    const auto refuse = [&](const char* what) {
-      throw corruption_in(database_, "row " + std::to_string(fields.number.value()) + what);
-    };
-    // Such a row seems to have no checksum, and then the tally cannot compare the sum.
-    if (all.is_null(8) && (all.is_null(7) || all.column(7) < 0 || all.column(7) > 1)) {
-      refuse(" belongs to another table");
-    }
-    if (fields.number <= last || fields.revision <= newest) {
-      refuse(" is older than the one before it");
-    }
-    if (std::max({fields.number.value(), fields.revision.main.value(), fields.version}) >
-        kCountMax) {
-      refuse(" has a number that is out of range");
-    }
-    if (tally) tally->add(fields, all.is_null(8) ? std::nullopt : std::optional{all.column(8)});
-    newest = fields.revision;
-    position_.last_row = last = fields.number;
-    take(mvcc::RowPtr::make(fields, all.bytes(3), {}));
-  }
-  if (!tally) return corruption;
-  tally->finish();
-  // A stale sum leaves the structure intact. A flipped bit that hides rows does not.
-  if (tally->differs_from_stored_sum()) verify_structure(database_);
-  if (!corruption.empty()) verify_heads(database_, corruption);
-  return corruption;
+  return read_index_rows(database_, first, [&](mvcc::RowPtr row) {
+    position_.last_row = row->number();
+    take(std::move(row));
+  });
 }
 
 Status BackendWriter::load_v2_store(v2store::Store& v2_store) {

@@ -66,6 +66,7 @@ backend_lib = static_library(
   'sqlite/virtual_file.cc',
   'writer_thread.cc',
   'read/value_sizes.cc',
+  'index_rows.cc',
   link_with : mapped_lib,
   include_directories : root_inc,
   cpp_args : mapped_args + coverage_args,

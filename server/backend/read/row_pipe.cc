@@ -11,44 +11,47 @@
 namespace quorate::backend {
 namespace {
 
-// The first eight bytes as a number. If two such numbers differ, they compare as their texts do.
-std::uint64_t head_of(std::string_view text) {
-  std::array<char, sizeof(std::uint64_t)> head{};
-  text.copy(head.data(), head.size());
-  return get_big_endian<std::uint64_t>(head.data());
-}
+// A sorted batch has its rows all over the memory, so the consumer prefetches them.
+constexpr std::size_t kRowsAhead = 8;
 
 }  // namespace
 
 void RowPipe::push(mvcc::RowPtr row) {
-  filling_.push_back({0, std::move(row)});
-  if (filling_.size() == kRowsPerBatch) hand_over();
+  filling_.rows.push_back(std::move(row));
+  if (filling_.rows.size() == kRowsPerBatch) hand_over();
 }
 
 void RowPipe::close(std::exception_ptr failure) {
-  if (!filling_.empty()) hand_over();
+  if (!filling_.rows.empty()) hand_over();
   failure_ = std::move(failure);
   Batch end;
   (void)full_.push(end);
 }
 
 std::size_t RowPipe::shared_prefix() const {
-  const std::string_view first = filling_.front().row->key();
+  const std::string_view first = filling_.rows.front()->key();
   std::size_t shared = first.size();
-  for (const Item& item : filling_) {
-    const std::string_view key = item.row->key().substr(0, shared);
+  for (const mvcc::RowPtr& row : filling_.rows) {
+    const std::string_view key = row->key().substr(0, shared);
     shared = static_cast<std::size_t>(std::mismatch(key.begin(), key.end(), first.begin()).first -
                                       key.begin());
   }
   return shared;
 }
 
-// The eight bytes after the common prefix nearly always decide, so most comparisons touch no row.
+// The 16 bytes after the common prefix nearly always decide, so most comparisons touch no row.
 void RowPipe::sort() {
   const std::size_t shared = shared_prefix();
-  for (Item& item : filling_) item.head = head_of(item.row->key().substr(shared));
-  std::sort(filling_.begin(), filling_.end(), [](const Item& a, const Item& b) {
+  filling_.sorted.reserve(filling_.rows.size());
+  for (const mvcc::RowPtr& row : filling_.rows) {
+    std::array<char, 16> bytes{};
+    row->key().copy(bytes.data(), bytes.size(), shared);
+    filling_.sorted.push_back({get_big_endian<std::uint64_t>(bytes.data()),
+                               get_big_endian<std::uint64_t>(&bytes[8]), row.get()});
+  }
+  std::sort(filling_.sorted.begin(), filling_.sorted.end(), [](const Item& a, const Item& b) {
     if (a.head != b.head) return a.head < b.head;
+    if (a.next_head != b.next_head) return a.next_head < b.next_head;
     const int order = a.row->key().compare(b.row->key());
     return order != 0 ? order < 0 : a.row->number() < b.row->number();
   });
@@ -58,8 +61,8 @@ void RowPipe::hand_over() {
   sort();
   const Pushed pushed = full_.push(filling_);
   ENSURE(pushed == Pushed::taken);
-  filling_.clear();
-  filling_.reserve(kRowsPerBatch);
+  filling_ = {};
+  filling_.rows.reserve(kRowsPerBatch);
 }
 
 RowPipe::Batch RowPipe::next() {
@@ -72,10 +75,16 @@ RowPipe::Batch RowPipe::next() {
 
 void RowPipe::take_all(const std::function<void(const mvcc::Row&)>& take) {
   std::exception_ptr refusal;
-  for (Batch batch = next(); !batch.empty(); batch = next()) {
+  for (Batch batch = next(); !batch.rows.empty(); batch = next()) {
     if (refusal) continue;  // the producer uses this pipe until its last batch
     try {
-      for (const Item& item : batch) take(*item.row);
+      for (std::size_t i = 0; i < batch.sorted.size(); ++i) {
+        const mvcc::Row* later =
+            batch.sorted[std::min(i + kRowsAhead, batch.sorted.size() - 1)].row;
+        __builtin_prefetch(later);
+        __builtin_prefetch(later + 1);  // its key
+        take(*batch.sorted[i].row);
+      }
     } catch (...) {
       refusal = std::current_exception();
     }

@@ -28,10 +28,14 @@ class RowPipe {
 
  private:
   struct Item {
-    std::uint64_t head = 0;  // eight bytes of the key; see sort()
-    mvcc::RowPtr row;
+    std::uint64_t head = 0;  // 16 bytes of the key; see sort()
+    std::uint64_t next_head = 0;
+    const mvcc::Row* row = nullptr;
   };
-  using Batch = std::vector<Item>;
+  struct Batch {
+    std::vector<mvcc::RowPtr> rows;  // as they were allocated, which is the fastest order to free
+    std::vector<Item> sorted;
+  };
   static constexpr std::size_t kRowsPerBatch = 65'536;
   static constexpr std::size_t kBatchesMax = 2;
 

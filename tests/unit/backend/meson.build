@@ -8,6 +8,7 @@ backend_test = executable(
   'v2_tables_test.cc',
   'chunk_outlet_test.cc',
   'gathered_writes_test.cc',
+  'index_rows_test.cc',
   'manifest_test.cc',
   'mapped_rows_test.cc',
   'page_gaps_test.cc',

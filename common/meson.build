@@ -59,6 +59,7 @@ common_lib = static_library(
   'fs/change_owner.cc',
   'fs/descriptor.cc',
   'fs/durable.cc',
+  'fs/parent_directories.cc',
   'fs/held_directory.cc',
   'fs/lasting_file.cc',
   'fs/mapped_file.cc',

@@ -10,8 +10,8 @@
 
 #include "common/ensure.h"
 #include "common/fs/change_owner.h"
-#include "common/fs/durable.h"
 #include "common/fs/held_directory.h"
+#include "common/fs/parent_directories.h"
 
 namespace quorate::backup {
 
@@ -23,14 +23,6 @@ Error errno_error(const char* what, const fs::path& path) {
   const int error = errno;
   return {error == ENOENT ? Code::not_found : Code::unavailable,
           std::string{what} + " " + path.string() + ": " + std::generic_category().message(error)};
-}
-
-Status make_folder(const fs::path& folder) {
-  if (held::is_directory(folder)) return {};
-  const fs::path parent = parent_of(folder);
-  if (Status made = parent == folder ? Status{} : make_folder(parent); !made) return made;
-  PosixDisk disk;
-  return make_dir_durably(disk, folder);
 }
 
 // The open descriptor keeps the file system from giving the inode's number to another file.
@@ -100,7 +92,7 @@ class NewFile final : public DiskFile {
 }  // namespace
 
 Result<std::shared_ptr<BackupDisk>> BackupDisk::open_folder(const fs::path& folder) {
-  if (const Status made = make_folder(folder); !made) return made.error();
+  if (const Status made = make_with_parents(folder); !made) return made.error();
   Descriptor opened = Descriptor::open(folder, O_RDONLY | O_DIRECTORY);
   if (!opened.is_open()) return errno_error("opening", folder);
   return std::make_shared<BackupDisk>(folder, std::move(opened));

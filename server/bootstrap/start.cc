@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/fs/durable.h"
+#include "common/fs/parent_directories.h"
 #include "common/fs/posix_disk.h"
 #include "common/sys/resolved_url.h"
 #include "common/text/hex.h"
@@ -21,7 +22,6 @@
 #include "server/config/initial_cluster.h"
 #include "server/datadir/agreement.h"
 #include "server/datadir/directory_lock.h"
-#include "server/datadir/new_directory.h"
 #include "server/membership/running_cluster.h"
 #include "server/peer/clients/member_lists.h"
 #include "server/runtime/part_settings.h"
@@ -43,7 +43,7 @@ void insist(const Status& done) {
 }
 
 void make_member_dir(const datadir::Layout& place) {
-  if (const Status made = datadir::make_with_parents(place.member); !made) {
+  if (const Status made = make_with_parents(place.member); !made) {
     throw std::runtime_error{"cannot create directory " + place.member.string() + ": " +
                              made.error().message};
   }
@@ -200,8 +200,7 @@ Beginning Start::begin() {
         " holds no data. Specify the cluster with --join, or check --data-dir"};
   }
   if (config::uses_discovery_service(config_)) {
-    const discovery::Place place{place_.member,
-                                 [&] { return datadir::make_with_parents(place_.member); },
+    const discovery::Place place{place_.member, [&] { return make_with_parents(place_.member); },
                                  datadir::has_log(place_)};
     const discovery::Discovered found = discovery::discover(config_, place, log);
     return found_as_listed(found.cluster, found.token, self_.token);

@@ -10,7 +10,7 @@
 
 #include "common/ensure.h"
 #include "common/fs/durable.h"
-#include "common/fs/held_directory.h"
+#include "common/fs/parent_directories.h"
 #include "common/fs/posix_disk.h"
 #include "common/fs/temp_file.h"
 #include "common/text/go_text.h"
@@ -95,13 +95,6 @@ Status move_files_up(const fs::path& from) {
 }
 
 }  // namespace
-
-Status make_with_parents(const fs::path& dir) {
-  if (held::is_directory(dir)) return {};
-  if (const Status made = make_with_parents(parent_of(dir)); !made) return made;
-  PosixDisk disk;
-  return make_dir_durably(disk, dir);
-}
 
 bool lies_in(const fs::path& path, const fs::path& dir) {
   const fs::path relative = real_path(path).lexically_relative(real_path(dir));
@@ -188,7 +181,7 @@ Status NewDirectory::claim_log() {
 Status NewDirectory::make_parents_of(const fs::path& path) {
   const fs::path parent = parent_of(path);
   std::error_code ignored;
-  if (fs::is_directory(parent, ignored)) return {};
+  if (parent == path || fs::is_directory(parent, ignored)) return {};
   if (const Status made = make_parents_of(parent); !made) return made;
   if (fs::is_directory(parent, ignored)) return {};  // "new/.."
   if (const Status made = make_with_parents(parent); !made) return made;

@@ -26,9 +26,6 @@ namespace quorate::datadir {
 
 inline constexpr std::string_view kUnfinishedEnding = ".quorate.part";
 
-// Creates the directory and its missing parents, durably.
-Status make_with_parents(const std::filesystem::path& dir);
-
 // True if the path is the directory or lies in it, however the two are spelled.
 [[nodiscard]] bool lies_in(const std::filesystem::path& path, const std::filesystem::path& dir);
 

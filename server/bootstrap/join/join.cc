@@ -5,13 +5,14 @@
 #include <utility>
 
 #include "common/fs/durable.h"
+#include "common/fs/parent_directories.h"
 #include "common/fs/posix_disk.h"
 #include "common/rng.h"
 #include "common/text/hex.h"
 #include "server/bootstrap/join/cluster_client.h"
 #include "server/bootstrap/join/joiner.h"
 #include "server/bootstrap/probe/wait_log.h"
-#include "server/datadir/new_directory.h"
+#include "server/datadir/layout.h"
 
 namespace quorate::join {
 namespace {
@@ -76,7 +77,7 @@ std::optional<Beginning> join_cluster(const config::Config& config,
                          joiner.cluster_name()};
       case Step::Kind::refuse:
         // Without the file, the long silence still protects that member.
-        if (step.member != MemberId{} && datadir::make_with_parents(place.member)) {
+        if (step.member != MemberId{} && make_with_parents(place.member)) {
           (void)write_durably(disk, place.name_taken, to_hex(step.member));
         }
         throw std::runtime_error{"cannot join the cluster: " + step.reason};

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/boltfile/trailer.h"
+#include "common/fs/parent_directories.h"
 #include "common/fs/posix_disk.h"
 #include "common/fs/scratch_directory.h"
 #include "common/text/go_text.h"

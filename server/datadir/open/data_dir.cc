@@ -10,6 +10,7 @@
 #include "common/ensure.h"
 #include "common/fs/held_directory.h"
 #include "common/fs/lasting_file.h"
+#include "common/fs/parent_directories.h"
 #include "common/fs/scratch_directory.h"
 #include "common/text/hex.h"
 #include "server/backend/snapshot/replace_backend.h"
@@ -128,6 +129,7 @@ class Opening {
       refuse_files("the WAL of " + paths_.backend.string() + " is missing: " + paths_.wal.string() +
                    " holds none. Check --wal-dir, and that its disk is mounted");
     }
+    if (!has_log) guard_missing_backend(paths_);  // the first start may fail
     has_log ? restart() : begin(settings_.first_cluster());
     unguard_missing_backend(paths_);
     if (!settings_.is_left_alone) (void)out_.disk->remove(forced_mark(paths_));

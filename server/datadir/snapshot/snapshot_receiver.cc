@@ -9,6 +9,7 @@
 #include "common/crc32c.h"
 #include "common/ensure.h"
 #include "common/fs/held_directory.h"
+#include "common/fs/parent_directories.h"
 #include "common/fs/posix_disk.h"
 #include "common/function_ref.h"
 #include "common/rng.h"
@@ -17,7 +18,6 @@
 #include "common/text/hex.h"
 #include "server/backend/snapshot/sqlite_snapshot.h"
 #include "server/backend/sqlite/sqlite.h"
-#include "server/datadir/new_directory.h"
 #include "server/datadir/snapshot/convert_snapshot.h"
 #include "server/datadir/snapshot/finish_backend.h"
 

@@ -16,8 +16,7 @@
 #include "common/ensure.h"
 #include "common/fs/descriptor.h"
 #include "common/fs/durable.h"
-#include "common/fs/held_directory.h"
-#include "common/fs/posix_disk.h"
+#include "common/fs/parent_directories.h"
 
 namespace quorate::net {
 namespace fs = std::filesystem;
@@ -85,17 +84,6 @@ Owned<X509> make_certificate(EVP_PKEY* key, const std::vector<std::string>& host
   return certificate;
 }
 
-void make_directories(const fs::path& dir) {
-  PosixDisk disk;
-  fs::path path;
-  for (const fs::path& part : dir) {
-    path /= part;
-    if (held::is_directory(path)) continue;
-    const Status made = make_dir_durably(disk, path);
-    if (!made) refuse(dir, system_reason(made.error()).c_str());
-  }
-}
-
 template <class Write>
 void write_file(const std::string& path, Write write) {
   // Descriptor::open sets the mode and the owner of a new file.
@@ -113,7 +101,8 @@ CertificateFiles self_signed_certificate(const fs::path& dir, const std::vector<
   const CertificateFiles files{(dir / "cert.pem").string(), (dir / "key.pem").string()};
   std::error_code error;
   if (fs::exists(files.cert, error) && fs::exists(files.key, error)) return files;
-  make_directories(dir);
+  const Status made = make_with_parents(dir);
+  if (!made) refuse(dir, system_reason(made.error()).c_str());
   const Owned<EVP_PKEY> key{EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-521")};
   ENSURE(key != nullptr);
   const auto certificate = make_certificate(key.get(), hosts, years);

@@ -10,7 +10,8 @@ import subprocess
 from support.cases.member_case import MemberCase, main
 from support.certificates import make_certificates
 from support.cluster import form, lead, start_all
-from support.ctl import ctl_output, endpoints
+from support.ctl import CTL, ctl_output, endpoints, run_ctl
+from support.ports import free_port
 from support.sandbox import sandbox_of
 from support.waiting import wait_for
 
@@ -94,6 +95,21 @@ class OtherOwners(HardenedCase):
         member.stop()
         self.give_to_service(self.directory)
         return member
+
+    def test_a_working_directory_of_another_user(self):
+        """As with `sudo -u etcd` in /root."""
+        self.give_to_service(self.directory)
+        closed = self.path("closed")
+        os.mkdir(closed, 0o700)
+        pathlib.Path(self.path("saved.db")).touch()
+        urls = [f"--listen-{kind}-urls=http://127.0.0.1:{free_port()}"
+                for kind in ("client", "peer")]
+        for program, *words in ([self.program, *urls, "--advertise-client-urls=http://127.0.0.1:1"],
+                                [CTL, "snapshot", "restore", self.path("saved.db")]):
+            with self.subTest(program=program):
+                done = run_ctl(*words, "--data-dir=new/data", status=1, cwd=closed,
+                               program=shutil.copy(program, self.directory), user=SERVICE_USER)
+                self.assertIn("permission denied", done.stderr.lower())
 
     def test_a_file_of_another_group(self):
         member = self.stopped_service()

@@ -38,7 +38,7 @@ Status check_not_overwritten(const Layout& layout);
 Status write_guard(const std::filesystem::path& member);
 
 // Without table.db the link dangles, and etcd would create its database through it. Call the first
-// function before table.db goes away, and the second when it is back. Both ignore failures.
+// function if table.db is missing or will be, and the second once it exists. Both ignore failures.
 void guard_missing_backend(const Layout& layout);
 void unguard_missing_backend(const Layout& layout);
 

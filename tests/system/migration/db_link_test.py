@@ -9,8 +9,9 @@ from pathlib import Path
 
 from support.cases.member_case import main
 from support.cases.snapshot_case import SnapshotCase
+from support.etcd import ETCD, needs_etcd
 from support.preload import build_library, preloading
-from support.waiting import WAIT_SECONDS
+from support.waiting import WAIT_SECONDS, wait_for
 
 DB = "a/member/snap/db"
 SERVICE_USER = 65534
@@ -100,6 +101,23 @@ class DbLinkTest(SnapshotCase):
         member.await_line("member/snap/db differs from table.db")
         self.assert_link()
         self.assertEqual(self.kept(), [earlier])
+
+    @needs_etcd
+    def test_etcd_stays_out_after_a_failed_first_start(self):
+        member = self.member("a")
+        member.forms([member])
+        self.write("file", b"")
+        self.refusal(member, f"--wal-dir={self.path('file', 'wal')}")
+        self.program = ETCD
+        etcd = self.member("a")
+        etcd.forms([etcd])
+        etcd.spawn()
+        wait_for("etcd ends or creates a database",
+                 lambda: etcd.process.poll() is not None or os.path.exists(member.backend))
+        etcd.kill()
+        self.assertFalse(os.path.exists(member.backend))
+        member.start()
+        self.assertEqual(os.listdir(self.path("a/member/snap")), ["db"])
 
     def test_a_link_in_the_other_direction_does_not_cost_the_backend(self):
         member = self.stopped()

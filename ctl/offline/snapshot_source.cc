@@ -354,8 +354,13 @@ Status SnapshotSource::check_hash() const {
                              "with --skip-hash-check",
                              name_, why)};
   };
-  if (!boltfile::has_trailer(bytes))
-    return corrupt("it does not end with its hash, as every file of `snapshot save` does");
+  if (!boltfile::has_trailer(bytes)) {
+    Error error = corrupt("it does not end with its hash, as every file of `snapshot save` does");
+    if (bytes % kSectorBytes == 0) {
+      error.message += ". If it is a copy of etcd's snap/db, it never had a hash and may be intact";
+    }
+    return error;
+  }
   const auto snapshot = datadir::SnapshotFile::open(path_, datadir::HashCheck::on);
   const Status intact = snapshot ? snapshot->check_hash() : Status{snapshot.error()};
   if (intact) return {};

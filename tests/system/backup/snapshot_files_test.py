@@ -1,6 +1,7 @@
 """A save that exits with 0 gives a file that restores, and a corrupt file is never accepted."""
 
 import gzip
+import json
 import lzma
 import os
 import re
@@ -14,6 +15,7 @@ from support.cases.member_case import main
 from support.cases.snapshot_case import SnapshotCase
 from support.clients.plain_client import request
 from support.ctl import CTL
+from support.etcd import ETCD, needs_etcd
 from support.member import MEGABYTE
 from support.ports import free_port
 
@@ -134,6 +136,20 @@ class SnapshotFilesTest(SnapshotCase):
                                  b"colour\nlarge\n")
         self.write("old.etcd/member/snap/db", corrupted["no-hash"])
         self.ctl("snapshot", "status", "old.etcd/member/snap/db")
+
+    @needs_etcd
+    def test_a_small_database_of_etcd_looks_like_a_snapshot_without_its_hash(self):
+        self.program = ETCD
+        member = self.single()
+        member.put("colour", "MARKER")
+        member.stop()
+        status = json.loads(self.ctl("snapshot", "status", "a/member/snap/db", "-w", "json"))
+        pages = self.read("a/member/snap/db")[:status["totalSize"]]  # without any spare space
+        for name, content in (("copy", pages), ("copy.gz", gzip.compress(pages))):
+            self.write(name, content)
+            self.assertIn("copy of etcd's snap/db", self.refused("snapshot", "status", name))
+            self.assertEqual(self.ctl("snapshot", "get", name, "colour", "--skip-hash-check"),
+                             "colour\nMARKER\n")
 
     def test_a_save_touches_no_file_of_the_user(self):
         self.write("s.db.part", b"mine")

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <optional>
 #include <ostream>
 #include <set>
@@ -28,6 +29,8 @@ namespace {
 constexpr std::chrono::milliseconds kLookInterval{500};
 // One lost response is no reason to remove a member, or to give up.
 constexpr int kLooksToBelieve = 4;
+// A machine that joins is at first a learner without a name, like one that was never started.
+constexpr int kLooksToStart = 20;
 // A leader needs some seconds to count a dead member as unreachable, and may have to be elected
 // first.
 constexpr std::chrono::seconds kUndecidedMax{10};
@@ -74,6 +77,7 @@ class Replacer {
   std::optional<std::uint64_t> committed_;  // at the look before
   std::pair<Kind, std::uint64_t> last_step_{};
   int same_steps_ = 0;
+  std::map<std::uint64_t, int> nameless_looks_;  // by learner
   std::optional<EventLoop::Instant> failing_since_;
   std::set<std::string> said_;
 };
@@ -253,15 +257,17 @@ void Replacer::explain(const ReplaceStep& step) {
     case Kind::await_join:
       for (const pb::Member& other : list_.members()) {
         if (!other.islearner() || !other.name().empty()) continue;
+        if (++nameless_looks_[other.id()] < kLooksToStart) continue;
         say(fmt::format(
-            "The learner {:x} at {} has not started. If it is not {}, it may keep {} out: "
-            "`quoratectl member remove {:x}`.",
+            "The learner {:x} at {} has not started yet. If that is the address of {}, wait. "
+            "Otherwise it may keep {} out: `quoratectl member remove {:x}`.",
             other.id(), fmt::join(other.peerurls(), ","), fresh, fresh, other.id()));
       }
       return say(fmt::format(
           "Waiting for {} to join. Start it with its own addresses, an empty data directory and\n"
           "  quorate --name {} --join {} \\\n"
-          "    --listen-client-urls http://ADDRESS:2379 --listen-peer-urls http://ADDRESS:2380",
+          "    --listen-client-urls http://ADDRESS:2379 --listen-peer-urls http://ADDRESS:2380\n"
+          "If the other members have an --initial-cluster-token, add that too.",
           fresh, fresh, fmt::join(contacts_.best()->client->config().endpoints, ",")));
     case Kind::await_start: {
       const std::string line = fmt::format(

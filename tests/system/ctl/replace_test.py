@@ -157,9 +157,18 @@ class OfQuorate(OfBothServers, ReplaceCase):
         as_root = (endpoints(old), "--user=root:pw", "--dial-timeout=5s")
         terminal = self.begin(*as_root, "old", "new")
         self.await_words(terminal, f"quorate --name new --join {old.url}")
+        self.await_words(terminal, "--initial-cluster-token")
         new.joins(self.ctl(*as_root, "member", "add", "new", urls_of(new), "--auto-promote"))
         new.spawn()
         self.assertEqual(steps_in(self.finish(terminal)), ["Transferring", "Removing", "Done"])
+
+    def test_a_learner_gets_time_to_start_before_its_removal_is_suggested(self):
+        at = endpoints(self.single(name="old"))
+        self.ctl(at, "member", "add", "other", urls_of(self.member("other")), "--learner")
+        terminal = self.begin(at, "old", "new")
+        self.await_words(terminal, "member remove")
+        terminal.type("\x03")
+        self.assertRegex(terminal.finish(), "(?s)Waiting for new to join.*member remove")
 
     def test_auto_promote(self):
         first, new = self.single(), self.member("b")

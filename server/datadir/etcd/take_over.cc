@@ -108,7 +108,11 @@ Status renew_guard(const Layout& place, Snap found, const Log& log) {
   }
   // Root's new files in a held directory go to its owner, who must be able to look into `snap`.
   const auto held = HeldDirectory::hold(place.member, "wal");
-  return held ? write_guard(place.member) : Status{held.error()};
+  if (!held) return held.error();
+  Status written = write_guard(place.member);
+  // A first start may fail before it creates the backend.
+  if (std::error_code ignored; !fs::exists(place.backend, ignored)) guard_missing_backend(place);
+  return written;
 }
 
 }  // namespace

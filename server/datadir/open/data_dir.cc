@@ -129,7 +129,6 @@ class Opening {
       refuse_files("the WAL of " + paths_.backend.string() + " is missing: " + paths_.wal.string() +
                    " holds none. Check --wal-dir, and that its disk is mounted");
     }
-    if (!has_log) guard_missing_backend(paths_);  // the first start may fail
     has_log ? restart() : begin(settings_.first_cluster());
     unguard_missing_backend(paths_);
     if (!settings_.is_left_alone) (void)out_.disk->remove(forced_mark(paths_));

@@ -149,7 +149,7 @@ class SnapshotFilesTest(SnapshotCase):
             self.write(name, content)
             self.assertIn("copy of etcd's snap/db", self.refused("snapshot", "status", name))
             self.assertEqual(self.ctl("snapshot", "get", name, "colour", "--skip-hash-check"),
-                             "colour\nMARKER\n")
+                             b"colour\nMARKER\n")
 
     def test_a_save_touches_no_file_of_the_user(self):
         self.write("s.db.part", b"mine")

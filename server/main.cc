@@ -10,6 +10,7 @@
 
 #include "common/clock.h"
 #include "common/parse_message.h"
+#include "common/sys/heap.h"
 #include "common/sys/resolved_url.h"
 #include "common/sys/resources.h"
 #include "common/sys/service_lookup.h"
@@ -134,6 +135,7 @@ int main(int argc, char** argv) {
   quorate::ignore_notices();
   quorate::end_at_once_on_request();
   quorate::print_no_parse_errors();
+  quorate::start_heap_thread();
   static const quorate::SystemClock clock;  // a thread of the log can outlive main()
   try {
     quorate::bootstrap::check_scale_if_asked();

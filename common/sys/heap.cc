@@ -16,7 +16,7 @@
 
 // jemalloc reads this before main. With one arena, memory that one thread allocates and another
 // frees is reused. Memory that is unused for a second goes back to the system.
-const char* malloc_conf = "narenas:1,dirty_decay_ms:1000,muzzy_decay_ms:0,background_thread:true";
+const char* malloc_conf = "narenas:1,dirty_decay_ms:1000,muzzy_decay_ms:0";
 
 #ifdef QUORATE_JEMALLOC_RENAMES_ALIGNED_ALLOC
 // conda-forge's jemalloc replaces free(), but not this function. Asio would get memory from the C
@@ -42,6 +42,13 @@ std::size_t statistic(const char* name) {
 
 }  // namespace
 
+// malloc_conf could start the thread too. But in a static program, glibc gives so early a thread an
+// executable stack, which systemd's MemoryDenyWriteExecute forbids.
+void start_heap_thread() {
+  bool is_on = true;
+  ::mallctl("background_thread", nullptr, nullptr, &is_on, sizeof is_on);
+}
+
 HeapUse heap_use() {
   std::uint64_t epoch = 1;  // writing the epoch refreshes the statistics
   std::size_t size = sizeof epoch;
@@ -62,6 +69,8 @@ void set_memory_short(bool is_short) {
   ::mallctl("arena.0.dirty_decay_ms", nullptr, nullptr, &decay_ms, sizeof decay_ms);
 }
 #else
+void start_heap_thread() {}
+
 HeapUse heap_use() {
   const struct mallinfo2 heap = ::mallinfo2();
   return {heap.uordblks + heap.hblkhd, heap.arena + heap.hblkhd};

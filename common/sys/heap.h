@@ -9,6 +9,9 @@
 
 namespace quorate {
 
+// Starts the allocator's thread, which returns unused memory also while the process is idle.
+void start_heap_thread();
+
 struct HeapUse {
   std::size_t used_bytes = 0;      // by objects
   std::size_t obtained_bytes = 0;  // from the system, used or kept for later

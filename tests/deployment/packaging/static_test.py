@@ -62,6 +62,7 @@ class InRoot(unittest.TestCase):
         log = Path(tempfile.mkdtemp(dir=own_names.folder())) / "log"
         with log.open("wb") as file:
             server = subprocess.Popen(self.command(words), stderr=file)
+        self.process = Path("/proc", str(server.pid))
         # After a clean shutdown the server ends by the signal, as etcd does.
         self.addCleanup(lambda: self.assertEqual(server.wait(WAIT_SECONDS), -signal.SIGTERM))
         self.addCleanup(server.terminate)
@@ -157,6 +158,12 @@ class TarFile(InRoot):
         self.spawn("/quorate")()
         metrics = subprocess.check_output(["curl", "-sf", "http://127.0.0.1:2379/metrics"])
         self.assertIn(b"\netcd_server_has_leader 1\n", metrics)
+
+    def test_the_allocators_thread_needs_no_executable_stack(self):
+        self.spawn("/quorate")()
+        threads = subprocess.check_output(["ps", "-L", "-o", "comm=", "-p", self.process.name])
+        self.assertIn(b"jemalloc_bg_thd", threads)
+        self.assertNotIn(" rwxp ", (self.process / "maps").read_text())
 
     def test_the_manual_is_there(self):
         for name in ("README.md", "docs"):

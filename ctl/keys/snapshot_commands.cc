@@ -132,6 +132,7 @@ class SnapshotGet final : public Command {
     options_.argument = args[0];
     browse::BackupSource backup{options_, invocation.err};
     if (auto opened = backup.reader().open(flags(), ""); !opened) return opened;
+    if (revision_ != 0 && time_.was_given()) return bad_args("give --revision or --time, not both");
     if (const std::string wrong = time_.mistake(); !wrong.empty()) return bad_args(wrong);
     time_.read_own_clock();
     const browse::Scope scope{args[1], !is_prefix_};
@@ -160,8 +161,8 @@ class SnapshotGet final : public Command {
   bool is_value_only_ = false;
   bool is_raw_ = false;
   std::int64_t revision_ = 0;
-  v3::TimeFlag time_{flags(), "time", "revision",
-                     "show the keys of an archive as of this local time"};
+  // Only this command takes revision 0 beside a time, so run() compares the two flags.
+  v3::TimeFlag time_{flags(), "time", "", "show the keys of an archive as of this local time"};
   v3::DecodeFlags decode_{*this};
 };
 

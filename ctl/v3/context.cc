@@ -96,7 +96,14 @@ Outcome<> Context::complete_flags() {
   if (!selection) return selection.error();
   std::vector<Flag> inherited = command_.parent()->all_flags();
   std::erase_if(inherited, [](const Flag& each) { return each.name == "context"; });
-  auto applied = apply_environment(inherited, selection->variables, kKnownVariables, err());
+  std::vector<std::string> variables = selection->variables;
+  // etcdctl refuses a flag beside its variable only if it connects. Otherwise the flag wins.
+  for (const Flag& each : inherited) {
+    if (!is_offline_ || !each.was_given) continue;
+    const std::string start = variable_name(each.name) + '=';
+    std::erase_if(variables, [&](const std::string& line) { return line.starts_with(start); });
+  }
+  auto applied = apply_environment(inherited, variables, kKnownVariables, err());
   if (!applied) return applied;
   for (const auto& [setting, value] : selection->settings) {
     if (const Status set = flag(setting).set(value); !set) {

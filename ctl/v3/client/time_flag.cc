@@ -36,7 +36,7 @@ bool TimeFlag::was_given() const {
 
 std::string TimeFlag::mistake() const {
   if (!was_given()) return "";
-  if (flags_.find(revision_flag_)->was_given) {
+  if (const auto rival = flags_.find(revision_flag_); rival && rival->was_given) {
     return fmt::format("give --{} or --{}, not both", revision_flag_, name_);
   }
   const auto parsed = parse_typed_time(text_, now_.value_or(std::chrono::system_clock::now()));

@@ -102,6 +102,20 @@ class DirectoryTest(PastCases, MemberCase):
                 for source in (f"--from-file={self.source}", endpoints(member)))
             self.assertTrue(found == expected, words)
 
+    def test_a_script_may_pass_settings_that_change_nothing(self):
+        member = self.single(*self.flags)
+        self.await_backup(1)
+        self.await_backup(member.put("k", "v"))
+        variables = {"ETCDCTL_ENDPOINTS": member.url}
+        words = ("history", "k", endpoints(member))
+        self.assertIn("conflicting", run_ctl(*words, variables=variables, status=1).stderr)
+        member.stop()
+        self.assertIn("revision 2: created",
+                      ctl_output(*words, "--from-file", self.source, variables=variables))
+        words = ("k", "--time=now", "--ignore-gap")
+        self.assertEqual(self.get(*words, "--revision=0").stdout, "k\nv\n")
+        self.assertIn("not both", self.get(*words, "--revision=2", status=128).stderr)
+
     def test_flags_that_cannot_apply_are_refused(self):
         for name in ("get", "ls", "tree", "du", "export", "log", "history", "diff", "undo"):
             self.assertIn("needs a name", run_ctl(name, "k", "--from-file=", status=128).stderr)

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstdint>
 #include <cstdio>
+#include <cstdlib>
+#include <cstring>
 #include <fstream>
 #include <link.h>
 #include <string>
@@ -45,6 +47,8 @@ std::size_t statistic(const char* name) {
 // malloc_conf could start the thread too. But in a static program, glibc gives so early a thread an
 // executable stack, which systemd's MemoryDenyWriteExecute forbids.
 void start_heap_thread() {
+  const char* settings = ::secure_getenv("MALLOC_CONF");
+  if (settings != nullptr && std::strstr(settings, "background_thread:") != nullptr) return;
   bool is_on = true;
   ::mallctl("background_thread", nullptr, nullptr, &is_on, sizeof is_on);
 }

@@ -57,11 +57,11 @@ class InRoot(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done)
         return done.stdout.decode()
 
-    def spawn(self, *words):
+    def spawn(self, *words, variables=()):
         """Starts a server. Returns a function that waits until it serves."""
         log = Path(tempfile.mkdtemp(dir=own_names.folder())) / "log"
         with log.open("wb") as file:
-            server = subprocess.Popen(self.command(words), stderr=file)
+            server = subprocess.Popen(self.command(words, variables), stderr=file)
         self.process = Path("/proc", str(server.pid))
         # After a clean shutdown the server ends by the signal, as etcd does.
         self.addCleanup(lambda: self.assertEqual(server.wait(WAIT_SECONDS), -signal.SIGTERM))
@@ -159,10 +159,16 @@ class TarFile(InRoot):
         metrics = subprocess.check_output(["curl", "-sf", "http://127.0.0.1:2379/metrics"])
         self.assertIn(b"\netcd_server_has_leader 1\n", metrics)
 
+    def thread_names(self):
+        return subprocess.check_output(["ps", "-L", "-o", "comm=", "-p", self.process.name])
+
+    def test_malloc_conf_can_turn_the_allocators_thread_off(self):
+        self.spawn("/quorate", variables={"MALLOC_CONF": "background_thread:false"})()
+        self.assertNotIn(b"jemalloc_bg_thd", self.thread_names())
+
     def test_the_allocators_thread_needs_no_executable_stack(self):
         self.spawn("/quorate")()
-        threads = subprocess.check_output(["ps", "-L", "-o", "comm=", "-p", self.process.name])
-        self.assertIn(b"jemalloc_bg_thd", threads)
+        self.assertIn(b"jemalloc_bg_thd", self.thread_names())
         self.assertNotIn(" rwxp ", (self.process / "maps").read_text())
 
     def test_the_manual_is_there(self):

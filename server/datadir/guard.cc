@@ -68,13 +68,17 @@ Status write_guard_file(const fs::path& snap) {
   return create_durably(disk, snap, kGuardText);
 }
 
-// A crash leaves at worst an empty directory, which gets its link at the next start.
+// A crash leaves at worst a directory without the link, which the next start adds.
 Status write_guard_link(const fs::path& snap) {
   const fs::path link = snap / "db";
+  const fs::path probe = snap.parent_path() / kAccessProbe;
   std::error_code ignored;
   if (fs::read_symlink(link, ignored) == kLinkTarget || !stands_for_backend(link)) return {};
   PosixDisk disk;
   if (const Status made = make_dir_durably(disk, snap); !made) return made;
+  if (!fs::exists(snap / kLinkTarget, ignored)) {  // a first start may end before it has a backend
+    if (const Status made = make_dir_durably(disk, probe); !made) return made;
+  }
   if (const Status removed = remove_durably(disk, link); !removed) return removed;
   if (::symlinkat(kLinkTarget, AT_FDCWD, link.c_str()) == 0) {
     if (struct ::stat owner{}; ::geteuid() == 0 && ::stat(snap.c_str(), &owner) == 0) {
@@ -86,6 +90,7 @@ Status write_guard_link(const fs::path& snap) {
   // which would stay for good.
   const int cause = errno;
   const bool is_full = cause == ENOSPC || cause == EDQUOT;
+  if (!is_full) ::rmdir(probe.c_str());
   if (!is_full && ::rmdir(snap.c_str()) == 0) return create_durably(disk, snap, kGuardText);
   return Error{is_full ? Code::resource_exhausted : Code::unavailable,
                "cannot create the link " + link.string() + ": " + go_errno(cause)};

@@ -108,12 +108,7 @@ Status renew_guard(const Layout& place, Snap found, const Log& log) {
   }
   // Root's new files in a held directory go to its owner, who must be able to look into `snap`.
   const auto held = HeldDirectory::hold(place.member, "wal");
-  if (!held) return held.error();
-  std::error_code ignored;
-  const bool is_new = !is_form_of_link(place.etcd_backend) && !fs::exists(place.backend, ignored);
-  Status written = write_guard(place.member);
-  if (is_new) guard_missing_backend(place);  // a first start may fail before it creates the backend
-  return written;
+  return held ? write_guard(place.member) : Status{held.error()};
 }
 
 }  // namespace

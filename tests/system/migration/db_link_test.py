@@ -108,6 +108,20 @@ class DbLinkTest(SnapshotCase):
         member.forms([member])
         self.write("file", b"")
         self.refusal(member, f"--wal-dir={self.path('file', 'wal')}")
+        self.check_etcd_stays_out(member)
+
+    @needs_etcd
+    def test_etcd_stays_out_after_a_crash_in_the_first_start(self):
+        member = self.member("a")
+        member.forms([member])
+        member.environment = preloading(
+            build_library(Path(__file__).with_name("crash_after_link.c"), self.directory))
+        self.refusal(member)
+        member.environment = {}
+        self.check_etcd_stays_out(member)
+
+    def check_etcd_stays_out(self, member):
+        self.assertTrue(os.path.islink(self.path(DB)))
         self.program = ETCD
         etcd = self.member("a")
         etcd.forms([etcd])

@@ -306,9 +306,8 @@ Result<std::vector<fs::path>> own_files(const Layout& place) {
     if (!items && items.error().code == Code::not_found) continue;
     if (!items) return items.error();
     for (const DirItem& item : *items) {
-      // The caller's own DIR/LOCK shows up here if --wal-dir names the data directory.
-      const fs::path path = dir / item.name;
-      if (is_own(item.name) && !lies_in(path, place.lock)) found.push_back(path);
+      // A lock holds no data. It may be the caller's, or be left from a first start that failed.
+      if (is_own(item.name) && item.name != "LOCK") found.push_back(dir / item.name);
     }
   }
   return found;

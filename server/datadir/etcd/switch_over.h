@@ -47,7 +47,7 @@ enum class Program : std::uint8_t { etcd, quorate };
 // ended before it. Requires: the caller holds DIR/LOCK.
 Status finish_switch(const Layout& place);
 
-// The files of Quorate in the directory and in its WAL's directory, without the guard.
+// The files of Quorate in the directory and in its WAL's directory, without guard and lock.
 [[nodiscard]] Result<std::vector<std::filesystem::path>> own_files(const Layout& place);
 
 // Moves the directory member/snap to a new kept directory, and returns that.

@@ -318,6 +318,14 @@ class InPlace(SnapshotCase):
         self.to_quorate(member)
         self.assertEqual(member.get("key"), "ours")
 
+    def test_the_lock_of_a_failed_first_start_does_not_count_as_data(self):
+        member, = self.etcds("a")
+        member.put("key", "etcd's")
+        stop(member)
+        self.write("a/member/wal/LOCK", b"")
+        self.to_quorate(member)
+        self.assertEqual(member.get("key"), "etcd's")
+
     def test_data_of_both_programs_is_refused(self):
         member = self.member("a")
         member.forms([member])

@@ -24,7 +24,23 @@ Result<Page> Bucket::root_page(PageClaims* claims) const {
   return page;
 }
 
-Result<std::optional<std::string_view>> Bucket::find(std::string_view key) const {
+Result<std::optional<std::string>> Bucket::find(std::string_view key) const {
+  return checked_copy(find_in_map(key));
+}
+
+Result<std::optional<std::string>> Bucket::last_key() const {
+  return checked_copy(last_key_in_map());
+}
+
+Result<std::optional<std::string>> Bucket::checked_copy(const Found& found) const {
+  std::optional<std::string> copy;
+  if (found && *found) copy.emplace(**found);
+  if (const Status checked = file_->check_reads(); !checked) return checked.error();
+  if (!found) return found.error();
+  return copy;
+}
+
+Bucket::Found Bucket::find_in_map(std::string_view key) const {
   auto page = root_page(nullptr);
   for (std::size_t level = 0; level < kLevelsMax; ++level) {
     if (!page) return page.error();
@@ -41,18 +57,16 @@ Result<std::optional<std::string_view>> Bucket::find(std::string_view key) const
   return too_deep();
 }
 
-Result<std::optional<Pair>> Bucket::last() const {
+Bucket::Found Bucket::last_key_in_map() const {
   auto page = root_page(nullptr);
   for (std::size_t level = 0; level < kLevelsMax; ++level) {
     if (!page) return page.error();
     if (page->count() == 0) {
-      if (level == 0 && page->is_leaf()) return std::optional<Pair>{};
+      if (level == 0 && page->is_leaf()) return std::optional<std::string_view>{};
       return Error{Code::data_loss, "a page without elements"};
     }
     const std::uint32_t at = page->count() - 1;
-    if (page->is_leaf()) {
-      return std::optional<Pair>{{page->key(at), page->value(at), page->is_bucket(at)}};
-    }
+    if (page->is_leaf()) return std::optional{page->key(at)};
     page = file_->page(page->child(at), nullptr);
   }
   return too_deep();

@@ -11,16 +11,32 @@ Result<std::optional<Pair>> Cursor::next() {
   if (moved && !levels_.empty() && levels_.back().at == levels_.back().page.count()) {
     moved = next_leaf();
   }
+  std::optional<Pair> pair;
+  if (moved && !levels_.empty()) pair = copy_pair();
+  if (Status checked = bucket_.file_->check_reads(); !checked) moved = std::move(checked);
   if (!moved) {
     levels_.clear();
     return moved.error();
   }
-  if (levels_.empty()) {
-    resident_.release_all();
-    return std::optional<Pair>{};
-  }
+  if (!pair) resident_.release_all();
+  return pair;
+}
+
+Pair Cursor::copy_pair() {
   const auto& [page, at, from, end, is_bounded] = levels_.back();
-  return std::optional<Pair>{{page.key(at), page.value(at), page.is_bucket(at)}};
+  const std::string_view key = page.key(at);
+  const std::string_view value = page.value(at);
+  if (copy_.size() < key.size() + value.size()) copy_.resize(key.size() + value.size());
+  char* const copied_value = copy_.data() + key.copy(copy_.data(), key.size());
+  value.copy(copied_value, value.size());
+  mapped_ = key.data();
+  return {{copy_.data(), key.size()}, {copied_value, value.size()}, page.is_bucket(at)};
+}
+
+// In a leaf, the value follows its key.
+std::uint64_t Cursor::offset_of(std::string_view bytes) const {
+  const char* const mapped = mapped_ + (bytes.data() - copy_.data());
+  return static_cast<std::uint64_t>(mapped - bucket_.file_->mapped_.bytes().data());
 }
 
 Status Cursor::begin() {

@@ -34,13 +34,35 @@ Status for_each(Cursor cursor, Visitor visit) {
 Result<File> File::open(const std::filesystem::path& path) {
   auto mapped = MappedFile::open(path);
   if (!mapped) return mapped.error();
-  const auto meta = choose_meta(mapped->bytes());
+  File file{path, std::move(*mapped)};
+  const Status read = file.read_meta();
+  if (const Status checked = file.check_reads(); !checked) return checked.error();
+  if (!read) return read.error();
+  return file;
+}
+
+Status File::read_meta() {
+  const auto meta = choose_meta(mapped_.bytes());
   if (!meta) return meta.error();
-  if (meta->high_water > kPagesMax) return corrupt("the file claims to have too many pages");
-  if (meta->high_water * meta->page_bytes > mapped->bytes().size()) {
+  meta_ = *meta;
+  if (page_count() > kPagesMax) return corrupt("the file claims to have too many pages");
+  if (database_bytes() > mapped_.bytes().size()) {
     return corrupt("the file is shorter than its pages");
   }
-  return File{std::move(*mapped), *meta};
+  const std::size_t last = mapped_.bytes().substr(0, database_bytes()).find_last_not_of('\0');
+  if (last != std::string_view::npos) last_nonzero_ = last;
+  return {};
+}
+
+// If a file is truncated within a page, the rest of that page reads as zeros without any signal, so
+// the map stays valid. But every truncation that loses data also clears the last nonzero byte.
+Status File::check_reads() const {
+  const std::string_view bytes = mapped_.bytes();
+  if (bytes.empty()) return {};
+  if (mapped_.is_valid() && (!last_nonzero_ || bytes[*last_nonzero_] != '\0')) return {};
+  return Error{Code::unavailable, "a read of " + path_.string() +
+                                      " failed: the disk has an error, or the file was changed "
+                                      "meanwhile. Check the disk, and try again"};
 }
 
 Result<std::string_view> File::page_span(PageId id, PageClaims* claims) const {
@@ -66,7 +88,8 @@ Result<Page> File::page(PageId id, PageClaims* claims) const {
 }
 
 Result<std::optional<Bucket>> File::bucket(std::string_view name) const {
-  const auto value = root().find(name);
+  const auto value = root().find_in_map(name);
+  if (const Status checked = check_reads(); !checked) return checked.error();
   if (!value) return value.error();
   if (!*value) return std::optional<Bucket>{};
   auto bucket = bucket_of({name, **value, true});
@@ -97,7 +120,9 @@ Status File::walk(Visit visit) const {
     });
   });
   if (!walked || meta_.freelist == kNoFreelist) return walked;
-  return check_freelist(*claims);
+  const Status listed = check_freelist(*claims);
+  const Status checked = check_reads();
+  return checked ? listed : checked;
 }
 
 Status File::check_freelist(PageClaims& claims) const {

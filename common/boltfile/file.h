@@ -2,13 +2,19 @@
 // checked before use. Memory stays small (the file is mapped, a walk keeps one bit per page), and
 // the work is bounded by the size of the file.
 //
-// All errors about the content have Code::data_loss.
+// A page of the map that the disk cannot deliver reads as zeros, even if it was intact a moment ago
+// (common/sys/bus_guard.h). So callers never see the map. They get copies, which were checked after
+// they were made.
+//
+// All errors about the content have Code::data_loss. After a failed read, every call fails with
+// Code::unavailable.
 #pragma once
 
 #include <cstdint>
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "common/boltfile/format.h"
@@ -34,9 +40,9 @@ class Bucket {
  public:
   // In key order, from the first pair on.
   [[nodiscard]] Cursor cursor() const;
-  Result<std::optional<std::string_view>> find(std::string_view key) const;
-  // The pair with the greatest key, nothing if the bucket is empty.
-  Result<std::optional<Pair>> last() const;
+  Result<std::optional<std::string>> find(std::string_view key) const;
+  // The greatest key, nothing if the bucket is empty.
+  Result<std::optional<std::string>> last_key() const;
 
  private:
   friend class Cursor;
@@ -44,6 +50,11 @@ class Bucket {
   Bucket(const class File& file, PageId root, std::string_view inline_page)
       : file_{&file}, root_{root}, inline_page_{inline_page} {}
   Result<Page> root_page(PageClaims* claims) const;
+  // These two return views of the map, which are not checked.
+  using Found = Result<std::optional<std::string_view>>;
+  Found find_in_map(std::string_view key) const;
+  Found last_key_in_map() const;
+  Result<std::optional<std::string>> checked_copy(const Found& found) const;
 
   const File* file_;
   PageId root_;                   // 0: the bucket is inline
@@ -67,7 +78,8 @@ class File {
   [[nodiscard]] Bucket root() const { return {*this, meta_.root, {}}; }
   // Nothing when there is no bucket of that name.
   Result<std::optional<Bucket>> bucket(std::string_view name) const;
-  // The bucket that a pair of root() stands for. Nested buckets are refused; etcd has none.
+  // The bucket that a pair of root() stands for. It is valid as long as the pair's views are.
+  // Nested buckets are refused; etcd has none.
   Result<Bucket> bucket_of(const Pair& pair) const;
 
   // Walks the whole file. Checks that each page is reached only once and stays within its parent's
@@ -86,16 +98,16 @@ class File {
   Result<Digest> digest(Visit visit) const;
   Result<Digest> digest() const;
 
-  // Requires: `bytes` are a part of a pair of this file.
-  [[nodiscard]] std::uint64_t offset_of(std::string_view bytes) const {
-    return static_cast<std::uint64_t>(bytes.data() - mapped_.bytes().data());
-  }
-
  private:
   friend class Bucket;
   friend class Cursor;
-  File(MappedFile mapped, const Meta& meta) : mapped_{std::move(mapped)}, meta_{meta} {}
+  File(std::filesystem::path path, MappedFile mapped)
+      : path_{std::move(path)}, mapped_{std::move(mapped)} {}
 
+  Status read_meta();
+  // Fails unless all bytes that were read so far came from the file. Its error takes precedence,
+  // because the zeros of a failed read also look like corruption.
+  [[nodiscard]] Status check_reads() const;
   // The bytes of page `id` with its overflow pages. Claims those pages if `claims` is given.
   Result<std::string_view> page_span(PageId id, PageClaims* claims) const;
   Result<Page> page(PageId id, PageClaims* claims) const;
@@ -103,8 +115,10 @@ class File {
   [[nodiscard]] Status walk(Visit visit) const;
   [[nodiscard]] Status check_freelist(PageClaims& claims) const;
 
+  std::filesystem::path path_;
   MappedFile mapped_;
   Meta meta_;
+  std::optional<std::size_t> last_nonzero_;  // the offset of the pages' last byte that is not 0
 };
 
 }  // namespace quorate::boltfile

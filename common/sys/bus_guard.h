@@ -1,6 +1,7 @@
-// Protects readers of a mapped file that is truncated. Reading a page beyond the new end raises
-// SIGBUS, which would end the process. Our handler maps a page of zeros there instead. Readers
-// reject zeros as invalid, so a truncated file causes an error, not a crash.
+// Protects readers of a mapped file. Reading a page that the disk cannot deliver, or that lies
+// beyond the end of a truncated file, raises SIGBUS, which would end the process. Our handler maps
+// a page of zeros there instead. Zeros can pass for data, so a reader must copy what it needs, and
+// then ask MappedFile::is_valid().
 #pragma once
 
 #include <cstddef>

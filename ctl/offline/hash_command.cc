@@ -36,7 +36,7 @@ Result<std::int64_t> compacted_revision(const boltfile::File& file) {
 
 // The latest change of each key that exists at a revision.
 struct Current {
-  // Maps each key to its revision. These are copies: views would keep the whole file in memory.
+  // Maps each key to its revision.
   std::unordered_map<std::string, std::string> changes;
 
   void add(const KeyChange& change) {

@@ -47,9 +47,9 @@ Result<std::int64_t> last_revision(const boltfile::File& file) {
   const auto bucket = file.bucket("key");
   if (!bucket) return bucket.error();
   if (!*bucket) return std::int64_t{1};
-  const auto pair = (*bucket)->last();
-  if (!pair) return pair.error();
-  return *pair ? main_revision((*pair)->key) : 1;
+  const auto key = (*bucket)->last_key();
+  if (!key) return key.error();
+  return *key ? main_revision(**key) : 1;
 }
 
 Result<KeptRevisions> kept_revisions(const boltfile::File& file) {

@@ -11,7 +11,7 @@
 
 namespace quorate::ctl::offline {
 
-// One change of a key. The views are valid as long as the file is open.
+// One change of a key. The views are valid until the next change is read.
 struct KeyChange {
   std::int64_t revision = 0;
   std::string_view at;  // the revision as stored: main, sub and any deletion mark
@@ -29,6 +29,10 @@ class KeyChanges {
   static Result<KeyChanges> open(const boltfile::File& file);
   // Returns nothing after the last change.
   Result<std::optional<KeyChange>> next();
+  // Where the file has these bytes. Requires: they are a part of the current change's record.
+  [[nodiscard]] std::uint64_t offset_of(std::string_view bytes) const {
+    return cursor_->offset_of(bytes);
+  }
 
  private:
   explicit KeyChanges(std::optional<boltfile::Cursor> cursor) : cursor_{std::move(cursor)} {}

@@ -17,12 +17,13 @@ namespace quorate::ctl::offline {
 namespace {
 
 Error corrupt(const Error& found) {
+  if (found.code == Code::unavailable) return found;  // a failed read
   return {Code::data_loss,
           "snapshot file integrity check failed. 1 errors found.\n" + found.message};
 }
 
 // Counts the keys whose last change is a put. Two independent hashes with 96 bits in all stand for
-// a key, because copies are slow, and views would keep the whole file in memory.
+// a key, because copies are slow.
 class KeyCount {
  public:
   void add(const KeyChange& change) {
@@ -61,7 +62,7 @@ Result<std::string> storage_version(const boltfile::File& file) {
     if (!*bucket) continue;
     const auto version = (*bucket)->find("storageVersion");
     if (!version) return version.error();
-    if (*version) return std::string{**version};
+    if (*version) return **version;
   }
   return std::string{};
 }

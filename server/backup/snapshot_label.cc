@@ -20,11 +20,11 @@ constexpr std::size_t kHistoryDigits = 12;
 constexpr std::size_t kRevisionBytes = 17;  // a tombstone's key has one more
 
 // Empty if the bucket or the key is missing.
-Result<std::string_view> value_of(const boltfile::File& file, std::string_view bucket,
-                                  std::string_view key) {
+Result<std::string> value_of(const boltfile::File& file, std::string_view bucket,
+                             std::string_view key) {
   const auto found = file.bucket(bucket);
   if (!found) return found.error();
-  if (!*found) return std::string_view{};
+  if (!*found) return std::string{};
   const auto value = (*found)->find(key);
   if (!value) return value.error();
   return value->value_or("");
@@ -34,11 +34,11 @@ Result<Revision> revision_of(const boltfile::File& file) {
   const auto keys = file.bucket("key");
   if (!keys) return keys.error();
   if (!*keys) return Error{Code::data_loss, "it is not a snapshot"};
-  const auto last = (*keys)->last();
+  const auto last = (*keys)->last_key();
   if (!last) return last.error();
   const auto compacted = value_of(file, "meta", "scheduledCompactRev");
   if (!compacted) return compacted.error();
-  const std::string_view last_key = *last ? (*last)->key.substr(0, kRevisionBytes) : "";
+  const std::string last_key = last->value_or("").substr(0, kRevisionBytes);
   return newest_revision(replica::decode_revision(last_key).value_or(Revision{}), *compacted);
 }
 
@@ -47,19 +47,23 @@ Status read_label(const boltfile::File& file, SnapshotInfo& info) {
   const auto field = [&](std::string_view key) {
     const auto value = value_of(file, kLabelBucket, key);
     if (!value) status = value.error();
-    return value ? *value : std::string_view{};
+    return value ? *value : std::string{};
   };
-  const std::string_view history = field("history");
+  const std::string history = field("history");
   if (history.empty()) return status;
   const auto cluster = parse_hex(field("cluster"));
   const auto member = parse_hex(field("member"));
   const auto time = parse_rfc3339(field("time"));
   const auto start = parse_hex(field("start"));
   if (!is_history(history) || !cluster || !member || !time) {
-    return Error{Code::data_loss, "its label is corrupt"};
+    return status ? Status{Error{Code::data_loss, "its label is corrupt"}} : status;
   }
-  info.origin = {std::string{history}, std::string{field("name")},  ClusterId{*cluster},
-                 MemberId{*member},    StartId{start ? *start : 0}, field("archive") == "true"};
+  info.origin = {history,
+                 field("name"),
+                 ClusterId{*cluster},
+                 MemberId{*member},
+                 StartId{start ? *start : 0},
+                 field("archive") == "true"};
   info.trigger = field("occasion") == "gap" ? Trigger::gap : Trigger::schedule;
   info.point.time = *time;
   return status;

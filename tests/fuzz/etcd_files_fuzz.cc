@@ -86,15 +86,15 @@ std::string with_meta_pages(std::string_view bytes) {
 
 // In a file that passes the check, a search finds the same pairs as a walk.
 void check_bolt_bucket(const boltfile::Bucket& bucket, const Status& checked) {
-  std::string_view previous;
+  std::string previous;
   boltfile::Cursor cursor = bucket.cursor();
   for (auto pair = cursor.next(); pair && *pair; pair = cursor.next()) {
     ENSURE(std::exchange(previous, (*pair)->key) < (*pair)->key);
     const auto found = bucket.find((*pair)->key);
     ENSURE(!checked || found.value() == (*pair)->value);
   }
-  const auto last = bucket.last();
-  ENSURE(!checked || last.value().value_or(boltfile::Pair{}).key == previous);
+  const auto last = bucket.last_key();
+  ENSURE(!checked || last.value().value_or("") == previous);
 }
 
 bool check_bolt_file(std::string_view bytes) {

@@ -38,7 +38,7 @@ Status Scan::read_snapshot(const boltfile::File& file, std::int64_t last,
     const auto stored = mvcc::parse_stored(change.at, change.record);
     if (!stored) return Error{Code::data_loss, "a key in the snapshot cannot be read"};
     BackupRow row = row_of(*stored, 0);
-    row.offset = row.value.empty() ? 0 : file.offset_of(row.value);
+    row.offset = row.value.empty() ? 0 : changes->offset_of(row.value);
     if (Status visited = visit(row); !visited) return visited;
   }
   done_bytes_ = end_bytes;

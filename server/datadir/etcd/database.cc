@@ -11,14 +11,14 @@ namespace quorate::datadir::etcd {
 namespace {
 
 // Empty if the bucket or the key is missing.
-Result<std::string_view> value_in(const boltfile::File& file, std::string_view bucket_name,
-                                  std::string_view key) {
+Result<std::string> value_in(const boltfile::File& file, std::string_view bucket_name,
+                             std::string_view key) {
   const auto bucket = file.bucket(bucket_name);
   if (!bucket) return bucket.error();
-  if (!*bucket) return std::string_view{};
+  if (!*bucket) return std::string{};
   const auto value = (*bucket)->find(key);
   if (!value) return value.error();
-  return value->value_or(std::string_view{});
+  return value->value_or("");
 }
 
 template <class Number>
@@ -39,8 +39,8 @@ Status read_version(const boltfile::File& file, std::string_view bucket, std::st
   if (!text) return text.error();
   into = minor_of(*text);
   if (text->empty() || (text->starts_with("3.") && into <= kNewestMinor)) return {};
-  return Error{Code::unimplemented, "it is from etcd version " + std::string{*text} +
-                                        ", and this release reads etcd 3.4 to 3.7"};
+  return Error{Code::unimplemented,
+               "it is from etcd version " + *text + ", and this release reads etcd 3.4 to 3.7"};
 }
 
 Status read_facts(Database& database) {
@@ -54,7 +54,7 @@ Status read_facts(Database& database) {
   const auto keys = file.bucket("key");
   if (!keys) return keys.error();
   if (!*keys) return {};
-  const auto last = (*keys)->last();
+  const auto last = (*keys)->last_key();
   if (!last) return last.error();
   database.has_keys = last->has_value();
   return {};
@@ -77,7 +77,8 @@ Result<std::uint64_t> Database::count_key_bytes() const {
   std::uint64_t bytes = 0;
   if (!has_keys) return bytes;
   const auto keys = file.bucket("key");
-  if (!keys || !*keys) return Error{Code::aborted, "the database was changed while it was read"};
+  if (!keys) return keys.error();
+  if (!*keys) return Error{Code::aborted, "the database was changed while it was read"};
   auto cursor = (*keys)->cursor();
   for (;;) {
     const auto pair = cursor.next();

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "common/fs/posix_disk.h"
-#include "common/sys/bus_guard.h"
 #include "common/text/hex.h"
 #include "common/version.h"
 #include "proto/raft.pb.h"
@@ -121,7 +120,6 @@ class FromEtcd {
 };
 
 Result<Converted> FromEtcd::run(Progress progress) {
-  const std::uint64_t failed_reads = bus_guard::failed_reads();
   Status done = read_log(progress);
   if (done) done = open_database();
   if (!done) return done.error();
@@ -137,10 +135,6 @@ Result<Converted> FromEtcd::run(Progress progress) {
   if (done) {
     done = write_backend(
         [&](std::uint64_t bytes) { return progress(std::min(log_bytes_ + bytes, whole), whole); });
-  }
-  // A page that the disk cannot deliver reads as zeros, which no check finds within a value.
-  if (bus_guard::failed_reads() != failed_reads) {
-    return corrupt_database({Code::data_loss, "a part of it cannot be read. Check the disk"});
   }
   if (!done) return done.error();
   return out_;

@@ -3,15 +3,12 @@
 #include <string>
 
 #include "common/boltfile/cursor.h"
+#include "server/datadir/snapshot/read_bucket.h"
 
 namespace quorate::datadir {
 namespace {
 
 constexpr std::uint64_t kBytesPerReport = 8 << 20;
-
-Error corrupt(const std::string& what) {
-  return {Code::data_loss, "the snapshot is corrupt: " + what};
-}
 
 }  // namespace
 
@@ -19,7 +16,7 @@ Status read_rows(const boltfile::File& file, std::optional<Revision> until,
                  FunctionRef<void(const mvcc::StoredRow&)> take,
                  FunctionRef<Status(std::uint64_t bytes)> progress) {
   const auto bucket = file.bucket("key");
-  if (!bucket) return corrupt(bucket.error().message);
+  if (!bucket) return snapshot_error(bucket.error());
   if (!*bucket) return Error{Code::data_loss, "the file is a database, but not an etcd database"};
   Revision last;
   std::uint64_t bytes = 0;
@@ -27,11 +24,12 @@ Status read_rows(const boltfile::File& file, std::optional<Revision> until,
   auto cursor = (*bucket)->cursor();
   for (;;) {
     const auto pair = cursor.next();
-    if (!pair) return corrupt(pair.error().message);
+    if (!pair) return snapshot_error(pair.error());
     if (!*pair) return {};
     const auto row = mvcc::parse_stored((*pair)->key, (*pair)->value);
     if (!row) {
-      return corrupt("it has no intact key change after revision " + std::to_string(last.value()));
+      return snapshot_error({Code::data_loss, "it has no intact key change after revision " +
+                                                  std::to_string(last.value())});
     }
     if (until && row->fields.revision.main > *until) return {};
     last = row->fields.revision.main;

@@ -35,10 +35,6 @@ using replica::BucketChange;
 constexpr const char* kScheduled = "scheduledCompactRev";
 constexpr const char* kFinished = "finishedCompactRev";
 
-Error corrupt(const Error& found) {
-  return {Code::data_loss, "the snapshot is corrupt: " + found.message};
-}
-
 class Import {
  public:
   Import(const SnapshotImport& import, const Clock& clock, const Log& log)
@@ -254,7 +250,7 @@ Status Import::read_leases() {
     if (record) {
       missing_.add_lease(record->id);
     } else {
-      parsed = corrupt(record.error());
+      parsed = snapshot_error(record.error());
     }
   });
   return read ? parsed : read;
@@ -286,15 +282,15 @@ Status Import::copy_buckets(auto& target) const {
 // Only our own snapshots have the v2 store. The root node comes first, and carries the v2 index.
 Status Import::copy_v2_store(auto& target) const {
   const auto bucket = snapshot_->file().bucket(v2store::kBucket);
-  if (!bucket) return corrupt(bucket.error());
+  if (!bucket) return snapshot_error(bucket.error());
   if (!*bucket) return {};
   auto cursor = (*bucket)->cursor();
   for (bool is_root = true;; is_root = false) {
     const auto pair = cursor.next();
-    if (!pair) return corrupt(pair.error());
+    if (!pair) return snapshot_error(pair.error());
     if (!*pair) return {};
     auto node = v2store::parse_stored_node((*pair)->value);
-    if (!node) return corrupt(node.error());
+    if (!node) return snapshot_error(node.error());
     if (is_root) {
       target.set_v2_index(node->state->modified);
     } else {

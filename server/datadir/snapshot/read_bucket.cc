@@ -6,23 +6,21 @@
 #include "server/backend/tables/schema.h"
 
 namespace quorate::datadir {
-namespace {
 
-Error corrupt_bucket(const Error& found) {
+Error snapshot_error(const Error& found) {
+  if (found.code == Code::unavailable) return found;
   return {Code::data_loss, "the snapshot is corrupt: " + found.message};
 }
-
-}  // namespace
 
 Status read_bucket(const boltfile::File& file, replica::Bucket bucket_id,
                    FunctionRef<void(replica::BucketChange)> take) {
   const auto bucket = file.bucket(backend::bucket_name(bucket_id));
-  if (!bucket) return corrupt_bucket(bucket.error());
+  if (!bucket) return snapshot_error(bucket.error());
   if (!*bucket) return {};  // the file's version did not have this bucket
   auto cursor = (*bucket)->cursor();
   for (;;) {
     const auto pair = cursor.next();
-    if (!pair) return corrupt_bucket(pair.error());
+    if (!pair) return snapshot_error(pair.error());
     if (!*pair) return {};
     const std::string_view key = (*pair)->key;
     const bool is_of_keys = key == "scheduledCompactRev" || key == "finishedCompactRev";

@@ -8,6 +8,10 @@
 
 namespace quorate::datadir {
 
+// Calls the snapshot corrupt, unless `found` is a failed read, which says nothing about its
+// content.
+[[nodiscard]] Error snapshot_error(const Error& found);
+
 // Calls `take` with each pair of the bucket. From `meta` it takes only the compaction revisions:
 // the other keys describe the log of the member that wrote the file.
 Status read_bucket(const boltfile::File& file, replica::Bucket bucket,

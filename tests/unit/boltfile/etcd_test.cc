@@ -81,11 +81,11 @@ std::int64_t revision_of(const File& file) {
   const auto rows = file.bucket("key");
   REQUIRE(rows.has_value());
   REQUIRE(rows->has_value());
-  const auto last = (*rows)->last();
+  const auto last = (*rows)->last_key();
   REQUIRE(last.has_value());
   REQUIRE(last->has_value());
   std::int64_t main = 0;
-  for (int i = 0; i < 8; ++i) main = main * 256 + static_cast<unsigned char>((*last)->key[i]);
+  for (int i = 0; i < 8; ++i) main = main * 256 + static_cast<unsigned char>((**last)[i]);
   return main;
 }
 

@@ -1,5 +1,7 @@
 #include "common/boltfile/file.h"
 
+#include <filesystem>
+#include <fstream>
 #include <string>
 
 #include <doctest/doctest.h>
@@ -74,7 +76,7 @@ TEST_CASE("the sample file has the content that its comment describes") {
   CHECK(!(*b)->find("0").value());
   CHECK(!(*b)->find("10005").value());
   CHECK(!(*b)->find("2").value());
-  CHECK((*b)->last().value()->key == number(3));
+  CHECK((*b)->last_key().value() == number(3));
 }
 
 TEST_CASE("the digest covers names, keys and values of all buckets") {
@@ -91,6 +93,42 @@ TEST_CASE("the digest covers names, keys and values of all buckets") {
 TEST_CASE("extra bytes after the pages are ignored, and missing bytes are refused") {
   CHECK(refusal(sample() + std::string(32, 't')).empty());
   CHECK(refusal(sample().substr(0, 8 * kPage - 1)) == "the file is shorter than its pages");
+}
+
+TEST_CASE("no call returns the zeros of a file that is truncated while it is open") {
+  const std::string image = sample();
+  // Only a page that is lost as a whole raises SIGBUS.
+  for (const std::size_t size :
+       {std::size_t{0}, 4 * kPage, 5 * kPage + 100, image.rfind('b') + 1}) {
+    CAPTURE(size);
+    const TempDir dir;
+    std::ofstream{dir.file("db"), std::ios::binary} << image;
+    const auto file = File::open(dir.file("db"));
+    const Bucket a = *file->bucket("a").value();
+    const Bucket b = *file->bucket("b").value();
+    Cursor cursor = b.cursor();
+    REQUIRE(cursor.next().has_value());
+    REQUIRE(cursor.next().has_value());
+    const Pair third = *cursor.next().value();
+    std::filesystem::resize_file(dir.file("db"), size);
+    CHECK(third.key == number(2));
+    CHECK(third.value == std::string(kValueBytes, 'v'));
+    for (const Error& error :
+         {cursor.next().error(), a.find("x").error(), a.find("y").error(), b.last_key().error(),
+          file->bucket("b").error(), file->digest().error(), file->check().error()}) {
+      CHECK(error.code == Code::unavailable);
+      CHECK(error.message.find("the file was changed") != std::string::npos);
+    }
+  }
+}
+
+TEST_CASE("a cursor knows where the file has a value") {
+  const std::string image = sample();
+  const Opener opener;
+  const auto file = opener.open(image);
+  Cursor cursor = file->bucket("b").value()->cursor();
+  const Pair first = *cursor.next().value();
+  CHECK(cursor.offset_of(first.value.substr(7)) == image.find(number(0) + 'v') + 4 + 7);
 }
 
 TEST_CASE("a file of another format is refused") {
@@ -169,7 +207,7 @@ TEST_CASE("a page that is its own only child ends a search as well as a walk") {
   const auto bucket = file->bucket("b");
   REQUIRE(bucket.value().has_value());
   CHECK((*bucket)->find(number(0)).error().message == "too many levels of pages");
-  CHECK((*bucket)->last().error().message == "too many levels of pages");
+  CHECK((*bucket)->last_key().error().message == "too many levels of pages");
   CHECK(file->check().error().message == "page 6: reachable more than once");
 }
 

@@ -110,9 +110,9 @@ TEST_CASE("written pairs are read back, whatever their sizes") {
       for (std::size_t i = 0; i < pairs.size(); i += 1 + pairs.size() / 20) {
         CHECK((*bucket)->find(pairs[i].first).value() == pairs[i].second);
       }
-      const auto last = (*bucket)->last();
+      const auto last = (*bucket)->last_key();
       REQUIRE(last.value().has_value() == !pairs.empty());
-      if (!pairs.empty()) CHECK((*last)->key == pairs.back().first);
+      if (!pairs.empty()) CHECK(**last == pairs.back().first);
     }
   }
 }

@@ -113,7 +113,7 @@ int read_all(const File& file, std::uint64_t file_bytes) {
     if (!bucket) continue;
     CHECK(count_pairs(*bucket) <= file_bytes / 16);
     good += bucket->find("k") ? 1 : 0;
-    good += bucket->last() ? 1 : 0;
+    good += bucket->last_key() ? 1 : 0;
   }
   good += file.bucket("key") ? 1 : 0;
   return good;

@@ -103,7 +103,7 @@ FOLDERS = {
               " ctl/contexts server/datadir",
     "ctl/v3/output": "common common/kube proto ctl/shell ctl/v3/client",
     "ctl/v3/client": "common common/client common/dial common/grpc common/http proto ctl/shell"
-                     " server/backend_port",
+                     " common/kube server/backend_port",
     "ctl/v3": "common common/boltfile common/client common/dial proto ctl/shell ctl/v3/client"
               " common/pack common/s3 ctl/contexts ctl/v3/output",
     "ctl/offline": "common common/boltfile proto ctl/shell ctl/v3/output server/backup"

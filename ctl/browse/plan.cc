@@ -6,6 +6,7 @@
 
 #include "common/client/errors.h"
 #include "ctl/browse/text/shown.h"
+#include "ctl/v3/client/kube_objects.h"
 
 namespace quorate::ctl::browse {
 namespace {
@@ -13,8 +14,8 @@ namespace {
 // Servers allow 1.5 MiB in a request unless they are told otherwise.
 constexpr std::size_t kBatchBytesMax = std::size_t{1} << 20;
 
-const std::string& key_of_step(const pb::TxnRequest& batch, int index) {
-  const pb::TxnRequest& step = batch.success(index).request_txn();
+const std::string& key_of_step(const pb::TxnRequest& steps, int index) {
+  const pb::TxnRequest& step = steps.success(index).request_txn();
   return step.compare().empty() ? step.success(0).request_delete_range().key()
                                 : step.compare(0).key();
 }
@@ -26,27 +27,55 @@ bool may_have_lost_response(const pb::TxnRequest& request, const Error& error) {
          request.success(0).request_delete_range().prev_kv();
 }
 
-// Makes the steps from `begin` to `end`. If the server refuses them, it has made none, and each
-// half gets a try of its own.
-Status write_steps(Store& store, const pb::TxnRequest& batch, int begin, int end,
-                   Plan::Report report, Plan::Written written) {
+pb::TxnRequest merge_steps(const pb::TxnRequest& steps, int begin, int end) {
   pb::TxnRequest request;
-  for (int i = begin; i < end; ++i) request.MergeFrom(batch.success(i).request_txn());
-  const auto response = store.txn(request);
+  for (int i = begin; i < end; ++i) request.MergeFrom(steps.success(i).request_txn());
+  return request;
+}
+
+// Takes the response to the steps from `begin` to `end`. If the server has refused them, it has
+// made none, and each half gets a try of its own.
+Status settle_steps(Store& store, const pb::TxnRequest& steps, int begin, int end,
+                    const Result<pb::TxnResponse>& response, Plan::Report report,
+                    Plan::Written written) {
   const std::optional<StepResult> result = result_of(response);
-  if (!result || (!response && may_have_lost_response(request, response.error()))) {
+  if (!result ||
+      (!response && may_have_lost_response(steps.success(begin).request_txn(), response.error()))) {
     return Error{response.error().code,
-                 fmt::format("stopped at {}: {}", Style{}.key(key_of_step(batch, begin)),
+                 fmt::format("stopped at {}: {}", Style{}.key(key_of_step(steps, begin)),
                              response.error().message)};
   }
   if (*result == StepResult::done || end - begin == 1) {
     Status done = *result == StepResult::done ? written(*response) : Status{};
-    for (int i = begin; done && i < end; ++i) done = report(key_of_step(batch, i), *result);
+    for (int i = begin; done && i < end; ++i) done = report(key_of_step(steps, i), *result);
     return done;
   }
+  const auto write = [&](int from, int to) {
+    return settle_steps(store, steps, from, to, store.txn(merge_steps(steps, from, to)), report,
+                        written);
+  };
   const int middle = begin + (end - begin) / 2;
-  if (Status done = write_steps(store, batch, begin, middle, report, written); !done) return done;
-  return write_steps(store, batch, middle, end, report, written);
+  if (Status done = write(begin, middle); !done) return done;
+  return write(middle, end);
+}
+
+Status write_batch(Store& store, const pb::TxnRequest& batch, Plan::Report report,
+                   Plan::Written written) {
+  std::vector<pb::TxnRequest> requests;
+  for (const pb::RequestOp& each : batch.success()) {
+    requests.push_back(merge_steps(each.request_txn(), 0, each.request_txn().success_size()));
+  }
+  Status done;
+  int index = 0;
+  for (auto& response : v3::send_each(store.client(), requests, store.timeout())) {
+    const pb::TxnRequest& steps = batch.success(index++).request_txn();
+    if (!done && result_of(response) != StepResult::done) continue;
+    if (!response) response = Error{response.error().code, v3::error_text(response.error())};
+    const Status settled =
+        settle_steps(store, steps, 0, steps.success_size(), response, report, written);
+    if (done) done = settled;
+  }
+  return done;
 }
 
 }  // namespace
@@ -69,8 +98,8 @@ std::optional<StepResult> result_of(const Result<pb::TxnResponse>& response) {
   return std::nullopt;
 }
 
-Status Plan::add_put(const std::string& key, std::int64_t mod_revision, const std::string& value,
-                     std::optional<std::int64_t> lease) {
+Status Plan::add_put(Subject subject, const std::string& key, std::int64_t mod_revision,
+                     const std::string& value, std::optional<std::int64_t> lease) {
   pb::TxnRequest step;
   *step.add_compare() = unchanged(key, mod_revision);
   pb::PutRequest& put = *step.add_success()->mutable_request_put();
@@ -78,23 +107,29 @@ Status Plan::add_put(const std::string& key, std::int64_t mod_revision, const st
   put.set_value(value);
   put.set_lease(lease.value_or(0));
   put.set_ignore_lease(!lease);
-  return add(std::move(step));
+  return add(subject, std::move(step));
 }
 
-Status Plan::add_deletion(const std::string& key, std::int64_t mod_revision) {
+Status Plan::add_deletion(Subject subject, const std::string& key, std::int64_t mod_revision) {
   pb::TxnRequest step;
   *step.add_compare() = unchanged(key, mod_revision);
   step.add_success()->mutable_request_delete_range()->set_key(key);
-  return add(std::move(step));
+  return add(subject, std::move(step));
 }
 
-Status Plan::add(pb::TxnRequest step, std::size_t response_bytes) {
+Status Plan::add(Subject subject, pb::TxnRequest step, std::size_t response_bytes) {
   const int operations = std::max(step.compare_size(), step.success_size());
   const std::size_t bytes = step.ByteSizeLong() + response_bytes;
-  if (batch_operations_ + operations > kOperationsMax || batch_bytes_ + bytes > kBatchBytesMax) {
+  const bool may_share = subject == Subject::key && last_subject_ == Subject::key;
+  last_subject_ = subject;
+  const auto transactions = static_cast<std::size_t>(batch_.success_size()) + (may_share ? 0 : 1);
+  if (batch_operations_ + operations > kOperationsMax || batch_bytes_ + bytes > kBatchBytesMax ||
+      transactions > v3::kTransactionsInFlightMax) {
     if (Status closed = close_batch(); !closed) return closed;
   }
-  *batch_.add_success()->mutable_request_txn() = std::move(step);
+  if (!may_share || batch_.success().empty()) batch_.add_success();
+  pb::TxnRequest& steps = *batch_.mutable_success()->rbegin()->mutable_request_txn();
+  *steps.add_success()->mutable_request_txn() = std::move(step);
   batch_operations_ += operations;
   batch_bytes_ += bytes;
   return {};
@@ -114,7 +149,7 @@ Status Plan::carry_out(Store& store, Report report, Written written) {
   return batches_.for_each([&](const std::string& bytes) -> Status {
     const auto batch = grpc::parse_message<pb::TxnRequest>(bytes);
     if (!batch) return batch.error();
-    return write_steps(store, *batch, 0, batch->success_size(), report, written);
+    return write_batch(store, *batch, report, written);
   });
 }
 

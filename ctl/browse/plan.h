@@ -1,5 +1,6 @@
-// The writes that a command will make, in as few transactions as the server allows. The plan holds
-// the values, so a compaction that comes while it is carried out does no harm.
+// The writes that a command will make, in as few transactions as the server allows. Only a change
+// of a Kubernetes object shares no transaction (ctl/v3/client/kube_objects.h). The plan holds the
+// values, so a compaction that comes while it is carried out does no harm.
 #pragma once
 
 #include <cstdint>
@@ -29,6 +30,9 @@ enum class StepResult : std::uint8_t {
 // made.
 [[nodiscard]] std::optional<StepResult> result_of(const Result<pb::TxnResponse>& response);
 
+// What a step changes.
+enum class Subject : bool { key, kube_object };
+
 class Plan {
  public:
   // A large plan goes into a file without a name in `directory`.
@@ -36,16 +40,17 @@ class Plan {
 
   // Each write is made only if the key still has `mod_revision`; 0 means that the key is missing.
   // Without `lease`, the key keeps its lease. That needs no right to the lease's other keys.
-  Status add_put(const std::string& key, std::int64_t mod_revision, const std::string& value,
-                 std::optional<std::int64_t> lease);
-  Status add_deletion(const std::string& key, std::int64_t mod_revision);
+  Status add_put(Subject subject, const std::string& key, std::int64_t mod_revision,
+                 const std::string& value, std::optional<std::int64_t> lease);
+  Status add_deletion(Subject subject, const std::string& key, std::int64_t mod_revision);
   // The conditions and writes of a step stay in one transaction. Its report names the key of its
   // first condition. Requires: a step without conditions is a deletion.
-  Status add(pb::TxnRequest step, std::size_t response_bytes = 0);
+  Status add(Subject subject, pb::TxnRequest step, std::size_t response_bytes = 0);
 
   // Makes the writes, and reports each step. `written` gets the response of each transaction that
-  // has succeeded. An error of these two ends the run. Any other error names the first key without
-  // a report; the writes of its transaction may have been made.
+  // has succeeded, in the order of the steps. An error of these two ends the run. Any other error
+  // names the first key without a report, whose write may have been made. After an error, the
+  // transactions that were in flight are still reported if they have succeeded.
   using Report = FunctionRef<Status(const std::string& key, StepResult result)>;
   using Written = FunctionRef<Status(const pb::TxnResponse& response)>;
   Status carry_out(Store& store, Report report, Written written);
@@ -54,7 +59,9 @@ class Plan {
  private:
   Status close_batch();
 
-  pb::TxnRequest batch_;  // each step is a nested transaction here, but is not sent so
+  // The transactions that will be in flight together. Each is nested here, and so are its steps.
+  pb::TxnRequest batch_;
+  Subject last_subject_ = Subject::key;
   int batch_operations_ = 0;
   std::size_t batch_bytes_ = 0;
   Spool batches_;  // those before it

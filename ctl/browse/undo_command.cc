@@ -17,6 +17,7 @@
 #include "ctl/browse/read/past_watch.h"
 #include "ctl/shell/text/pattern.h"
 #include "ctl/v3/client/key_range.h"
+#include "ctl/v3/client/kube_objects.h"
 
 namespace quorate::ctl::browse {
 namespace {
@@ -75,6 +76,10 @@ class Undoing {
                                         kNothingChanged};
     }
     if (has_words_) print_sum();
+    if (has_objects_ && writes() > 1) {
+      words_.flush();
+      v3::note_separate_revisions("undo", run_.context.err());
+    }
     if (options_.time || writes() + skips_ == 0) note_included_change(scope);
     if (!neighbour_.empty()) run_.warn_of_neighbour(scope.prefix, neighbour_);
     Status done = run_.store().check_quota(growth_);
@@ -177,14 +182,26 @@ class Undoing {
         counted(std::ssize(past.changes), "change"), earliest - 1);
   }
 
+  // Call for each write of the plan.
+  Subject note_subject(const Difference& difference) {
+    const auto is_object = [](const Entry* entry) {
+      return entry != nullptr && v3::is_kube_object(entry->key, entry->value);
+    };
+    const auto [old, present] = difference;
+    if (!is_object(old) && !is_object(present)) return Subject::key;
+    has_objects_ = true;
+    return Subject::kube_object;
+  }
+
   Status plan_step(const Difference& difference) {
     const auto [old, present] = difference;
     const std::string& key = difference.key();
     const std::int64_t mod_revision = present == nullptr ? 0 : present->mod_revision;
     if (old == nullptr) {
+      const Subject subject = note_subject(difference);
       show_step("delete", key, present->lease == 0 ? "" : "it has a lease", deletions_);
       growth_.add_deletion(key.size());
-      return options_.is_dry_run ? Status{} : plan_.add_deletion(key, mod_revision);
+      return options_.is_dry_run ? Status{} : plan_.add_deletion(subject, key, mod_revision);
     }
     std::int64_t lease = old->lease;
     const auto left = lease == 0 ? Result<std::int64_t>{0} : run_.store().seconds_left(lease);
@@ -203,10 +220,11 @@ class Undoing {
     } else {
       show_step("change", key, note, changes_);
     }
+    const Subject subject = note_subject(difference);
     growth_.add_put(key.size() + old->value.size());
     if (options_.is_dry_run) return {};
     const bool keeps_lease = lease != 0 && present != nullptr && present->lease == lease;
-    return plan_.add_put(key, mod_revision, old->value,
+    return plan_.add_put(subject, key, mod_revision, old->value,
                          keeps_lease ? std::nullopt : std::optional{lease});
   }
 
@@ -312,7 +330,8 @@ class Undoing {
   ProgressLine progress_;
   Plan plan_;
   v3::Growth growth_;
-  std::string neighbour_;  // the first one
+  std::string neighbour_;     // the first one
+  bool has_objects_ = false;  // of Kubernetes, among the writes
   std::int64_t creations_ = 0;
   std::int64_t changes_ = 0;
   std::int64_t deletions_ = 0;

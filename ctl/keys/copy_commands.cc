@@ -12,6 +12,7 @@
 #include "ctl/keys/commands.h"
 #include "ctl/keys/copy_plan.h"
 #include "ctl/keys/read_progress.h"
+#include "ctl/v3/client/kube_objects.h"
 #include "ctl/v3/client/write_leases.h"
 
 namespace quorate::ctl::keys {
@@ -196,6 +197,10 @@ Status Copying::preview() {
   if (checked) {
     done_ = plan_->counts().writes();
     print_sum(*is_atomic);
+    if (plan_->separates_objects()) {
+      run_.context.out().flush();
+      v3::note_separate_revisions(words_.verb, run_.context.err());
+    }
   } else if (run_.style.is_json && plan_->counts().keys() > 0) {
     json_.end(json::Object{}.add("conflicts", plan_->counts().conflicts));
   }
@@ -245,9 +250,10 @@ Result<StepResult> Copying::write_at_once() {
 Status Copying::write_in_steps() {
   if (const Status checked = check_largest(); !checked) return nothing_changed(checked.error());
   run_.context.err() << fmt::format(
-      "{} {} in steps, because they do not fit one transaction. If this is interrupted, run it "
-      "again.\n",
-      words_.activity, counted(plan_->counts().writes(), "key"));
+      "{} {} in steps, because {}. If this is interrupted, run it again.\n", words_.activity,
+      counted(plan_->counts().writes(), "key"),
+      plan_->separates_objects() ? "each Kubernetes object needs its own revision"
+                                 : "they do not fit one transaction");
   Status written = options_.is_move ? move_in_passes() : carry_out();
   progress_.clear();
   if (written && changed_ > 0) {
@@ -378,8 +384,8 @@ std::unique_ptr<Command> make_cp() {
             .description =
                 "Copies the keys as they are at one revision. A copy shares the lease of its "
                 "source. If a\ndestination exists with another value or lease, nothing is copied "
-                "without --overwrite. Keys that\ndo not fit one transaction are copied in steps. "
-                "The command can be run again.",
+                "without --overwrite. Keys that\ndo not fit one transaction are copied in steps, "
+                "and so are Kubernetes objects. The command can\nbe run again.",
             .examples = "  quoratectl cp app/port app/port.old\n"
                         "  quoratectl cp --prefix staging/ prod/ --dry-run\n"
                         "  quoratectl cp --prefix staging/ prod/ --overwrite",
@@ -395,9 +401,9 @@ std::unique_ptr<Command> make_mv() {
             .summary = "Rename a key or a prefix",
             .description =
                 "Moves the keys with their leases. If a destination exists, nothing is moved "
-                "without --overwrite.\nA move that fits one transaction is atomic. A larger move "
-                "takes several transactions, loses no\n"
-                "concurrent write, and can be run again after an "
+                "without --overwrite.\nA move that fits one transaction is atomic. A larger move, "
+                "or one of Kubernetes objects, takes\n"
+                "several transactions, loses no concurrent write, and can be run again after an "
                 "interruption.",
             .examples = "  quoratectl mv app/prot app/port\n"
                         "  quoratectl mv --prefix app/ shop/ --dry-run\n"

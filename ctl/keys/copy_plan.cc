@@ -4,6 +4,7 @@
 
 #include "ctl/keys/read_progress.h"
 #include "ctl/v3/client/key_range.h"
+#include "ctl/v3/client/kube_objects.h"
 
 namespace quorate::ctl::keys {
 namespace {
@@ -48,8 +49,7 @@ Status CopyPlan::read(std::int64_t overwritable_revision, ProgressLine& progress
       continue;
     }
     ++(action == CopyAction::create ? counts_.created : counts_.overwritten);
-    Status added = add_step(**source, to, *present == nullptr ? 0 : (*present)->mod_revision);
-    if (!added) return added;
+    if (Status added = add_step(**source, to, *present); !added) return added;
   }
 }
 
@@ -66,10 +66,14 @@ CopyAction CopyPlan::choose(const browse::Entry& source, const browse::Entry* pr
 }
 
 Status CopyPlan::add_step(const browse::Entry& source, const std::string& to,
-                          std::int64_t mod_revision) {
+                          const browse::Entry* present) {
+  const bool is_object = v3::is_kube_object(to, source.value) ||
+                         (present != nullptr && v3::is_kube_object(to, present->value)) ||
+                         (options_.is_move && v3::is_kube_object(source.key, source.value));
+  has_objects_ = has_objects_ || is_object;
   pb::TxnRequest step;
   if (options_.is_move) *step.add_compare() = browse::unchanged(source.key, source.mod_revision);
-  *step.add_compare() = browse::unchanged(to, mod_revision);
+  *step.add_compare() = browse::unchanged(to, present == nullptr ? 0 : present->mod_revision);
   pb::PutRequest& put = *step.add_success()->mutable_request_put();
   put.set_key(to);
   put.set_value(source.value);
@@ -86,7 +90,9 @@ Status CopyPlan::add_step(const browse::Entry& source, const std::string& to,
   whole_bytes_ += bytes;
   if (whole_bytes_ > whole_bytes_max_) whole_.reset();
   if (whole_) whole_->MergeFrom(step);
-  return options_.is_dry_run ? Status{} : steps_.add(std::move(step));
+  if (options_.is_dry_run) return {};
+  return steps_.add(is_object ? browse::Subject::kube_object : browse::Subject::key,
+                    std::move(step));
 }
 
 // The condition that no key of the range has been put since the reading. It misses deletions.
@@ -98,7 +104,7 @@ pb::Compare CopyPlan::not_written(const std::string& key, const std::string& end
 }
 
 std::vector<pb::TxnRequest> CopyPlan::atomic_forms() const {
-  if (!whole_) return {};
+  if (!whole_ || separates_objects()) return {};
   std::vector<pb::TxnRequest> forms{*whole_};
   if (options_.is_move && options_.is_prefix) {
     *forms[0].add_compare() = not_written(options_.from, v3::prefix_end(options_.from));

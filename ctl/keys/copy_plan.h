@@ -66,7 +66,10 @@ class CopyPlan {
 
   // ---- These require at least one write
 
-  // Transactions that each make all writes, the best one first. None if the plan is too large.
+  // True if the plan needs several transactions because it changes Kubernetes objects.
+  [[nodiscard]] bool separates_objects() const { return has_objects_ && counts_.writes() > 1; }
+  // Transactions that each make all writes, the best one first. None if the plan is too large, or
+  // separates objects.
   [[nodiscard]] std::vector<pb::TxnRequest> atomic_forms() const;
   [[nodiscard]] const pb::TxnRequest& largest_step() const { return largest_; }
   [[nodiscard]] const std::string& largest_key() const { return largest_key_; }
@@ -76,7 +79,7 @@ class CopyPlan {
  private:
   [[nodiscard]] CopyAction choose(const browse::Entry& source, const browse::Entry* present,
                                   std::int64_t overwritable_revision) const;
-  Status add_step(const browse::Entry& source, const std::string& to, std::int64_t mod_revision);
+  Status add_step(const browse::Entry& source, const std::string& to, const browse::Entry* present);
   [[nodiscard]] pb::Compare not_written(const std::string& key, const std::string& end) const;
   [[nodiscard]] pb::TxnRequest move_by_ranges() const;
 
@@ -84,6 +87,7 @@ class CopyPlan {
   browse::View view_;
   browse::Plan steps_;
   CopyCounts counts_;
+  bool has_objects_ = false;
   v3::Growth growth_;
   std::optional<pb::TxnRequest> whole_{std::in_place};  // all steps, as long as they are few
   std::size_t whole_bytes_ = 0;

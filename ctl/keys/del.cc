@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <ostream>
 
 #include <fmt/format.h>
@@ -11,6 +12,7 @@
 #include "ctl/keys/page_output.h"
 #include "ctl/keys/undo_note.h"
 #include "ctl/shell/text/text.h"
+#include "ctl/v3/client/kube_objects.h"
 #include "ctl/v3/client/range_reader.h"
 #include "ctl/v3/client/write_leases.h"
 #include "ctl/v3/commands/kv_requests.h"
@@ -43,6 +45,7 @@ class DeletionPreview {
   v3::Context& context_;
   const pb::DeleteRangeRequest& request_;
   bool is_json_ = false;
+  bool has_objects_ = false;  // of Kubernetes, among the matches of a pattern
   std::int64_t count_ = 0;
 };
 
@@ -62,6 +65,10 @@ Outcome<std::int64_t> DeletionPreview::run(Selector selector) {
     context_.out() << R"(],"would_delete":)" << count_ << R"(,"revision":)" << *revision << "}\n";
   } else {
     context_.out() << "would delete " << browse::counted(count_, "key") << '\n';
+  }
+  if (has_objects_ && count_ > 1) {
+    context_.out().flush();
+    v3::note_separate_revisions("deletion", context_.err());
   }
   return count_;
 }
@@ -88,7 +95,15 @@ Outcome<std::int64_t> DeletionPreview::print_matches(v3::Client& client) {
     if (!page) return Failure{kExitError, page.error().message};
     if (!*page) break;
     if (is_terminal(STDOUT_FILENO)) matches.progress().clear();
-    for (const mvccpb::KeyValue& kv : (*page)->kvs()) print(kv);
+    std::vector<std::string> keys;
+    for (const mvccpb::KeyValue& kv : (*page)->kvs()) {
+      print(kv);
+      keys.push_back(kv.key());
+    }
+    if (has_objects_) continue;
+    const auto found = v3::find_kube_objects(client, keys, store.timeout());
+    if (!found) return Failure{kExitError, v3::error_text(found.error())};
+    has_objects_ = std::find(found->begin(), found->end(), true) != found->end();
   }
   matches.report_omissions();
   return matches.revision();
@@ -135,6 +150,7 @@ class MatchDeletion {
 
  private:
   Status make_plan();
+  Status add_steps(const std::vector<browse::Entry>& entries);
   Status on_step(const std::string& key, browse::StepResult result);
   Status on_written(const pb::TxnResponse& response);
   Outcome<> print();
@@ -174,17 +190,34 @@ Outcome<std::int64_t> MatchDeletion::run() {
   return response_.deleted();
 }
 
-Status MatchDeletion::make_plan() {
-  for (;; ++planned_) {
-    const auto entry = matches_.next();
-    if (!entry) return entry.error();
-    if (!*entry) break;
-    each_.set_key((*entry)->key);
+Status MatchDeletion::add_steps(const std::vector<browse::Entry>& entries) {
+  std::vector<std::string> keys;
+  keys.reserve(entries.size());
+  for (const browse::Entry& entry : entries) keys.push_back(entry.key);
+  const auto objects = v3::find_kube_objects(store_.client(), keys, store_.timeout());
+  if (!objects) return Error{objects.error().code, v3::error_text(objects.error())};
+  for (std::size_t i = 0; i < entries.size(); ++i, ++planned_) {
+    each_.set_key(keys[i]);
     pb::TxnRequest step;
     *step.add_success()->mutable_request_delete_range() = each_;
-    Status added = plan_.add(std::move(step), static_cast<std::size_t>((*entry)->size));
+    Status added = plan_.add((*objects)[i] ? browse::Subject::kube_object : browse::Subject::key,
+                             std::move(step), static_cast<std::size_t>(entries[i].size));
     if (!added) return added;
   }
+  return {};
+}
+
+Status MatchDeletion::make_plan() {
+  std::vector<browse::Entry> entries;
+  for (;;) {
+    auto entry = matches_.next();
+    if (!entry) return entry.error();
+    if (!*entry) break;
+    entries.push_back(std::move(**entry));
+    if (std::ssize(entries) < browse::kOperationsMax) continue;
+    if (Status added = add_steps(std::exchange(entries, {})); !added) return added;
+  }
+  if (Status added = add_steps(entries); !added) return added;
   const auto header = matches_.header();
   if (!header) return header.error();
   *response_.mutable_header() = *header;
@@ -203,10 +236,13 @@ Status MatchDeletion::on_step(const std::string& key, browse::StepResult result)
 }
 
 Status MatchDeletion::on_written(const pb::TxnResponse& response) {
-  *response_.mutable_header() = response.header();
-  if (response_.deleted() == 0) revision_before_ = response.header().revision() - 1;
+  // The server may have applied the transactions in another order.
+  const std::int64_t revision = response.header().revision();
+  if (revision >= response_.header().revision()) *response_.mutable_header() = response.header();
   pb::DeleteRangeResponse page;
   for (const pb::ResponseOp& each : response.responses()) {
+    if (each.response_delete_range().deleted() == 0) continue;
+    if (response_.deleted() == 0 || revision <= revision_before_) revision_before_ = revision - 1;
     response_.set_deleted(response_.deleted() + each.response_delete_range().deleted());
     page.mutable_prev_kvs()->MergeFrom(each.response_delete_range().prev_kvs());
   }
@@ -235,7 +271,7 @@ class Del final : public v3::ClientCommand {
                  "Deletes the key, or the keys from <key> up to but not "
                  "including [range_end]. Prints the number\n"
                  "of deleted keys. With --pattern, more than 128 keys are deleted in several "
-                 "transactions.\n"
+                 "transactions, and so\nare Kubernetes objects.\n"
                  "On a terminal, deleting several keys also prints an `undo` command that restores "
                  "them.\n\n"
                  "If a condition (--if-...) does not hold, deletes nothing and exits with 9.",

@@ -7,8 +7,8 @@
 
 #include "common/client/errors.h"
 #include "ctl/v3/client/error_text.h"
+#include "ctl/v3/client/kube_objects.h"
 #include "ctl/v3/client/range_reader.h"
-#include "ctl/v3/client/write_leases.h"
 
 namespace quorate::ctl::transfer {
 namespace {
@@ -73,27 +73,40 @@ Status BatchWriter::add(Entry&& entry) {
 Status BatchWriter::flush() {
   for (std::span<const Entry> rest = waiting_; !rest.empty();) {
     const auto batch = rest.first(fitting(rest));
-    const Status done = write(batch);
-    if (done) {
-      rest = rest.subspan(batch.size());
+    auto puts = compare(batch);
+    std::vector<Put> others;
+    std::vector<Put> objects;
+    if (puts) {
+      for (const Put& put : *puts) (put.is_object ? objects : others).push_back(put);
+    }
+    if (const Status done = puts ? put_together(others) : Status{puts.error()}; !done) {
+      if (Status shrunk = shrink_batches(batch, done.error()); !shrunk) return shrunk;
       continue;
     }
-    const bool has_too_many = mentions(done.error().message, client::kTooManyOperations);
-    const bool is_large = client::is_too_large(done.error());
-    // Smaller batches lead to the first key that the user may not read or write.
-    const bool is_denied = done.error().code == Code::permission_denied;
-    if (batch.size() == 1 || !(has_too_many || is_large || is_denied)) {
-      return batch_failure(batch, done.error());
-    }
-    if (is_large) {
-      batch_bytes_max_ = 0;
-      for (const Entry& entry : batch) batch_bytes_max_ += entry_bytes(entry) / 2;
-    } else {
-      batch_keys_max_ = batch.size() / 2;
-    }
+    counts_.unchanged += batch.size() - puts->size();
+    if (Status done = put_objects(objects); !done) return done;
+    rest = rest.subspan(batch.size());
   }
   waiting_.clear();
   waiting_bytes_ = 0;
+  return {};
+}
+
+// Fails if smaller batches cannot help.
+Status BatchWriter::shrink_batches(std::span<const Entry> batch, const Error& refusal) {
+  const bool has_too_many = mentions(refusal.message, client::kTooManyOperations);
+  const bool is_large = client::is_too_large(refusal);
+  // Smaller batches lead to the first key that the user may not read or write.
+  const bool is_denied = refusal.code == Code::permission_denied;
+  if (batch.size() == 1 || !(has_too_many || is_large || is_denied)) {
+    return batch_failure(batch, refusal);
+  }
+  if (is_large) {
+    batch_bytes_max_ = 0;
+    for (const Entry& entry : batch) batch_bytes_max_ += entry_bytes(entry) / 2;
+  } else {
+    batch_keys_max_ = batch.size() / 2;
+  }
   return {};
 }
 
@@ -108,7 +121,8 @@ std::size_t BatchWriter::fitting(std::span<const Entry> entries) const {
   return count;
 }
 
-Status BatchWriter::write(std::span<const Entry> batch) {
+// Returns a put for each entry that differs from the stored key.
+Result<std::vector<BatchWriter::Put>> BatchWriter::compare(std::span<const Entry> batch) {
   pb::TxnRequest reads;
   for (const Entry& entry : batch) reads.add_success()->mutable_request_range()->set_key(entry.key);
   const auto found = txn(reads);
@@ -116,43 +130,89 @@ Status BatchWriter::write(std::span<const Entry> batch) {
   if (found->responses_size() != reads.success_size()) {
     return Error{Code::internal, "the server's response is incomplete"};
   }
-  ImportCounts counts = counts_;
-  std::vector<const Entry*> different;
+  std::vector<Put> puts;
   for (std::size_t i = 0; i < batch.size(); ++i) {
+    const Entry& entry = batch[i];
     const auto& stored = found->responses(static_cast<int>(i)).response_range().kvs();
-    if (!stored.empty() && is_equal(stored[0], batch[i])) {
-      ++counts.unchanged;
-      continue;
-    }
-    ++(stored.empty() ? counts.created : counts.changed);
-    counts.growth.add_put(entry_bytes(batch[i]));
-    different.push_back(&batch[i]);
+    if (!stored.empty() && is_equal(stored[0], entry)) continue;
+    const bool was_object = !stored.empty() && v3::is_kube_object(entry.key, stored[0].value());
+    puts.push_back(
+        {&entry, stored.empty(), was_object || v3::is_kube_object(entry.key, entry.value)});
   }
-  if (mode_ == Mode::write && !different.empty()) {
-    if (Status done = put_all(different); !done) return done;
-  }
-  counts_ = counts;
-  return {};
+  return puts;
 }
 
-// Each batch has leases of its own. A lease of an earlier batch might have expired.
-Status BatchWriter::put_all(const std::vector<const Entry*>& entries) {
-  v3::WriteLeases leases{client_, timeout_};
-  pb::TxnRequest puts;
-  for (const Entry* entry : entries) {
-    pb::PutRequest& put = *puts.add_success()->mutable_request_put();
-    put.set_key(entry->key);
-    put.set_value(entry->value);
-    if (entry->ttl_seconds == 0) continue;
-    const auto lease = leases.lease_for(entry->ttl_seconds);
+void BatchWriter::count(const Put& put) {
+  ++(put.is_new ? counts_.created : counts_.changed);
+  if (put.is_object) ++counts_.objects;
+  counts_.growth.add_put(entry_bytes(*put.entry));
+}
+
+// Revokes the leases if it fails.
+Result<pb::TxnRequest> BatchWriter::request_for(std::span<const Put> puts,
+                                                v3::WriteLeases& leases) {
+  pb::TxnRequest request;
+  for (const Put& each : puts) {
+    const Entry& entry = *each.entry;
+    pb::PutRequest& put = *request.add_success()->mutable_request_put();
+    put.set_key(entry.key);
+    put.set_value(entry.value);
+    if (entry.ttl_seconds == 0) continue;
+    const auto lease = leases.lease_for(entry.ttl_seconds);
     if (!lease) {
       leases.revoke();
       return lease.error();
     }
     put.set_lease(*lease);
   }
-  Status done = send(puts);
-  if (done || v3::is_outcome_unknown(done.error())) {
+  return request;
+}
+
+// Each batch has leases of its own. A lease of an earlier batch might have expired.
+Status BatchWriter::put_together(std::span<const Put> puts) {
+  if (mode_ == Mode::write && !puts.empty()) {
+    v3::WriteLeases leases{client_, timeout_};
+    const auto request = request_for(puts, leases);
+    if (!request) return request.error();
+    Status done = send(*request);
+    if (done || v3::is_outcome_unknown(done.error())) {
+      may_have_written_ = true;
+    } else {
+      leases.revoke();
+    }
+    if (!done) return done;
+  }
+  for (const Put& put : puts) count(put);
+  return {};
+}
+
+// The error names the first object that has failed. Later objects may have been written.
+Status BatchWriter::put_objects(std::span<const Put> puts) {
+  const auto failure = [&](std::size_t i, const Error& error) {
+    return batch_failure({puts[i].entry, 1}, error);
+  };
+  if (mode_ == Mode::only_count || puts.size() < 2) {
+    const Status done = put_together(puts);
+    return done ? done : failure(0, done.error());
+  }
+  v3::WriteLeases leases{client_, timeout_};
+  auto all = request_for(puts, leases);
+  if (!all) return failure(0, all.error());
+  std::vector<pb::TxnRequest> requests;
+  for (pb::RequestOp& put : *all->mutable_success()) {
+    *requests.emplace_back().add_success() = std::move(put);
+  }
+  const auto results = v3::send_each(client_, requests, timeout_);
+  Status done;
+  bool may_use_leases = false;
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    Status put = results[i] ? Status{} : Status{results[i].error()};
+    if (client::is_too_large(put.error())) put = send(requests[i]);  // a Put is a few bytes shorter
+    if (put || v3::is_outcome_unknown(put.error())) may_use_leases = true;
+    if (put) count(puts[i]);
+    if (done && !put) done = failure(i, put.error());
+  }
+  if (may_use_leases) {
     may_have_written_ = true;
   } else {
     leases.revoke();

@@ -1,5 +1,6 @@
 // Writes entries in transactions, and skips the keys that are equal already. The API does not tell
-// a server's limits, so a batch shrinks whenever the server refuses its size.
+// a server's limits, so a batch shrinks whenever the server refuses its size. A change of a
+// Kubernetes object shares no transaction (ctl/v3/client/kube_objects.h).
 #pragma once
 
 #include <chrono>
@@ -10,6 +11,7 @@
 #include "ctl/transfer/read/entry.h"
 #include "ctl/v3/client/client.h"
 #include "ctl/v3/client/quota.h"
+#include "ctl/v3/client/write_leases.h"
 
 namespace quorate::ctl::transfer {
 
@@ -17,7 +19,8 @@ struct ImportCounts {
   std::uint64_t created = 0;
   std::uint64_t changed = 0;
   std::uint64_t unchanged = 0;
-  v3::Growth growth;  // by the created and the changed keys
+  std::uint64_t objects = 0;  // of Kubernetes, among the created and the changed keys
+  v3::Growth growth;          // by the created and the changed keys
 
   [[nodiscard]] std::uint64_t total() const { return created + changed + unchanged; }
 };
@@ -43,8 +46,18 @@ class BatchWriter {
   [[nodiscard]] bool may_have_written() const { return may_have_written_; }
 
  private:
-  Status write(std::span<const Entry> batch);
-  Status put_all(const std::vector<const Entry*>& entries);
+  struct Put {
+    const Entry* entry;
+    bool is_new;
+    bool is_object;
+  };
+
+  Result<std::vector<Put>> compare(std::span<const Entry> batch);
+  Status put_together(std::span<const Put> puts);
+  Status put_objects(std::span<const Put> puts);
+  Result<v3::pb::TxnRequest> request_for(std::span<const Put> puts, v3::WriteLeases& leases);
+  Status shrink_batches(std::span<const Entry> batch, const Error& refusal);
+  void count(const Put& put);
   Status send(const v3::pb::TxnRequest& puts);
   Result<v3::pb::TxnResponse> txn(const v3::pb::TxnRequest& request);
   [[nodiscard]] std::size_t fitting(std::span<const Entry> entries) const;

@@ -16,6 +16,7 @@
 #include "ctl/transfer/flattener.h"
 #include "ctl/transfer/format.h"
 #include "ctl/transfer/read/readers.h"
+#include "ctl/v3/client/kube_objects.h"
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/context.h"
 
@@ -356,7 +357,12 @@ Outcome<> Import::import_file(v3::Context& context, v3::Client& client, InputFil
     }
     return failure;
   }
-  report(context, writer.counts(), skipped);
+  const ImportCounts& counts = writer.counts();
+  report(context, counts, skipped);
+  if (is_dry_run_ && counts.objects > 0 && counts.created + counts.changed > 1) {
+    context.out().flush();
+    v3::note_separate_revisions("import", context.err());
+  }
   return {};
 }
 

@@ -6,6 +6,7 @@ ctl_v3_lib = static_library(
   'client/error_text.cc',
   'client/http_get.cc',
   'client/keep_alive.cc',
+  'client/kube_objects.cc',
   'client/lasting_stream.cc',
   'client/mirror.cc',
   'client/place.cc',

@@ -66,6 +66,7 @@ class Store final : public Source {
   }
 
   [[nodiscard]] v3::Client& client() { return client_; }
+  [[nodiscard]] std::chrono::nanoseconds timeout() const { return timeout_; }
   [[nodiscard]] EventLoop::Instant deadline() const {
     return std::chrono::steady_clock::now() + timeout_;
   }

@@ -7,6 +7,7 @@
 
 #include "common/text/go_text.h"
 #include "ctl/v3/client/key_range.h"
+#include "ctl/v3/client/kube_objects.h"
 #include "ctl/v3/client/watcher.h"
 
 namespace quorate::ctl::v3 {
@@ -39,6 +40,29 @@ Result<bool> are_in_one_cluster(Client& here, Client& there) {
   (void)there.call(rpc::kLeaseRevoke, revoke, std::nullopt);
   if (!found) return found.error();
   return found->grantedttl() > 0;
+}
+
+// Moves each change of a Kubernetes object into a transaction of its own. The first transaction has
+// the other changes, if there are any.
+Result<std::vector<pb::TxnRequest>> separate_objects(Client& destination, pb::TxnRequest changes) {
+  std::vector<std::string> deleted;
+  for (const pb::RequestOp& op : changes.success()) {
+    if (changes.success_size() == 1 || op.has_request_put()) continue;
+    deleted.push_back(op.request_delete_range().key());
+  }
+  const auto found = find_kube_objects(destination, deleted, std::nullopt);
+  if (!found) return found.error();
+  auto next_found = found->begin();
+  std::vector<pb::TxnRequest> parts(1);
+  for (pb::RequestOp& op : *changes.mutable_success()) {
+    const bool is_object = op.has_request_put()
+                               ? is_kube_object(op.request_put().key(), op.request_put().value())
+                               : next_found != found->end() && *next_found++;
+    pb::TxnRequest& part = is_object ? parts.emplace_back() : parts.front();
+    *part.add_success() = std::move(op);
+  }
+  if (parts.front().success().empty()) parts.erase(parts.begin());
+  return parts;
 }
 
 }  // namespace
@@ -112,7 +136,8 @@ Status Mirror::follow() {
 }
 
 // Applies each revision in one transaction, so that its changes stay atomic. A revision that is too
-// large for the destination takes several transactions.
+// large for the destination, or that changes Kubernetes objects, takes several transactions. All of
+// them end before the next revision begins.
 Status Mirror::apply(const pb::WatchResponse& response) {
   pb::TxnRequest request;
   for (const mvccpb::Event& event : response.events()) {
@@ -142,11 +167,15 @@ Status Mirror::apply(const pb::WatchResponse& response) {
 
 Status Mirror::commit(pb::TxnRequest& request) {
   if (request.success().empty()) return {};
-  const auto done = destination_.call(rpc::kTxn, request, std::nullopt);
-  if (!done) return done.error();
-  for (int i = 0; i < request.success_size(); ++i) count();
-  request.Clear();
-  return {};
+  const auto parts = separate_objects(destination_, std::exchange(request, {}));
+  if (!parts) return parts.error();
+  const auto results = send_each(destination_, *parts, std::nullopt);
+  Status done;
+  for (std::size_t part = 0; part < results.size(); ++part) {
+    if (done && !results[part]) done = results[part].error();
+    for (int i = 0; results[part] && i < (*parts)[part].success_size(); ++i) count();
+  }
+  return done;
 }
 
 // The key's name at the destination; nothing if the key cannot be mirrored.

@@ -12,12 +12,12 @@
 #include "ctl/shell/environment.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/terminal.h"
+#include "ctl/v3/client/kube_objects.h"
 
 namespace quorate::ctl::v3 {
 namespace {
 
 constexpr std::size_t kDistinctWarningsMax = 1000;
-constexpr std::string_view kRegistry = "/registry/";
 
 // Two ways to save and put back an object also spoil its first bytes. Returns null for other
 // values.

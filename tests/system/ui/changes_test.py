@@ -156,6 +156,24 @@ class Changes(ConsoleCase):
         self.assertEqual(self.values("app/"), before)
         self.assertEqual(self.value("other"), b"new")
 
+    def test_each_kubernetes_object_goes_back_in_a_revision_of_its_own(self):
+        pods = [f"/registry/pods/{number}" for number in range(10)]
+        secrets = ["/tenant/secrets/a", "/tenant/secrets/b"]
+        self.put_all(secrets, "k8s:enc:aescbc:v1:key1:x")
+        self.put_all([*pods, "/other/a"])
+        revision = self.put("/other/b")
+        self.clear()
+        self.open("keys", folder="/")
+        self.tab.click("Restore…")
+        self.tab.fill("input", str(revision))
+        self.tab.press("Enter")
+        self.tab.sees("form", "This takes 13 transactions")
+        self.agree("Restore 14 keys")
+        self.sees_no_dialog()
+        revisions = [self.stored(key)["mod_revision"] for key in [*pods, *secrets, "/other/a"]]
+        self.assertEqual(len(set(revisions)), 13)
+        self.assertEqual(self.stored("/other/b")["mod_revision"], revisions[-1])
+
     def test_no_way_revives_a_dead_lock_unasked(self):
         dead, living = (self.ask("lease/grant", TTL=600)["ID"] for _ in range(2))
         self.put("lock", "first owner", lease=dead)

@@ -3,6 +3,7 @@
 import {count, size} from '../data/units.js';
 import {readLease} from './cluster.js';
 import {ApiError, call} from './gateway.js';
+import {mayBeObject} from './objects.js';
 import {keyValueOf, readRange} from './reads.js';
 import {Conflict, write} from './writes.js';
 
@@ -18,6 +19,8 @@ const BYTES_MAX = 64_000_000;
 const BATCH_KEYS_MAX = 128;
 const BATCH_BYTES_MAX = 1_000_000;
 const READ_KEYS_MAX = 32;
+// A browser opens six HTTP/1.1 connections to a server.
+const WRITES_IN_FLIGHT_MAX = 6;
 
 /** @param {string} limit */
 const tooMuch = (limit) =>
@@ -98,12 +101,19 @@ export async function planPutBack(range, revision) {
   });
 }
 
+/**
+ * Such a step needs a revision of its own (ctl/v3/client/kube_objects.h).
+ * @param {Step} step
+ */
+const changesObject = ({key, value, current}) =>
+  key.startsWith('/registry/') || mayBeObject(value ?? '') || mayBeObject(current);
+
 /** @param {Step[]} steps  @returns {Step[][]} one batch for each transaction */
 export function batchesOf(steps) {
   /** @type {Step[][]} */
   const batches = [];
   let bytes = Infinity;
-  for (const step of steps) {
+  for (const step of steps.filter((each) => !changesObject(each))) {
     const more = 2 * step.key.length + (step.value?.length ?? 0);
     if (bytes + more > BATCH_BYTES_MAX || batches[batches.length - 1].length === BATCH_KEYS_MAX) {
       batches.push([]);
@@ -112,7 +122,7 @@ export function batchesOf(steps) {
     batches[batches.length - 1].push(step);
     bytes += more;
   }
-  return batches;
+  return [...batches, ...steps.filter(changesObject).map((step) => [step])];
 }
 
 /** @param {unknown} error  @returns {string | null} why a key was left; null for other errors */
@@ -127,14 +137,21 @@ function reasonOf(error) {
 /**
  * Leaves a key that the server refuses, and goes on with the others.
  * @param {Step[]} steps
- * @param {(steps: Step[], reason: string | null) => void} report each step once, in their order;
- *   without a reason, the steps are written
+ * @param {(steps: Step[], reason: string | null) => void} report each step once; without a
+ *   reason, the steps are written. No report follows an error.
  */
 export async function putBack(steps, report) {
-  for (const batch of batchesOf(steps)) {
-    await sendInParts(batch, (part) => write(part).then(() => report(part, null), (error) => {
+  /** @param {Step[]} batch */
+  const send = (batch) =>
+    sendInParts(batch, (part) => write(part).then(() => report(part, null), (error) => {
       if (part.length > 1 || reasonOf(error) === null) throw error;
       report(part, reasonOf(error));
     }), reasonOf);
+  const batches = batchesOf(steps);
+  while (batches.length > 0) {
+    const together = batches.splice(0, changesObject(batches[0][0]) ? WRITES_IN_FLIGHT_MAX : 1);
+    for (const result of await Promise.allSettled(together.map(send))) {
+      if (result.status === 'rejected') throw result.reason;
+    }
   }
 }

@@ -94,15 +94,18 @@ async function planAndConfirm(kind, path, revision, onChange) {
   let done = 0;
   /** @type {{key: Bytes, reason: string}[]} */
   const left = [];
+  /** @type {Set<Step>} */
+  const reported = new Set();
   const isDone = await confirm({
     verb: 'Restore', keys: () => chosen().length, path,
     details: [details, lost.length > 0 &&
       h('label.check', {}, alsoLost, 'Also restore keys whose lease has expired'), progress],
     async run() {
-      // After an error, the next attempt goes on in the same list of steps.
+      // After an error, the next attempt goes on with the steps that have no report.
       alsoLost.disabled = true;
       const steps = chosen();
-      await putBack(steps.slice(done + left.length), (part, reason) => {
+      await putBack(steps.filter((step) => !reported.has(step)), (part, reason) => {
+        for (const step of part) reported.add(step);
         if (reason === null) done += part.length;
         else left.push({key: part[0].key, reason});
         show(progress, `${count(done)} of ${counted(steps.length, 'key')} are back.`);

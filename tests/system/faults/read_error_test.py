@@ -104,8 +104,9 @@ class ReadErrors(ClusterCase):
         self.trigger.unlink()
         request = {"key": b64("secret"), "serializable": True}
         learner.await_line("ready to serve")
-        wait_for("the learner has the key", lambda: "kvs" in learner.ask("kv/range", request))
-        self.assertEqual(learner.ask("kv/range", request)["kvs"][0]["value"], b64(VALUE))
+        reader = learner.another_connection()
+        wait_for("the learner has the key", lambda: "kvs" in reader.ask("kv/range", request))
+        self.assertEqual(reader.ask("kv/range", request)["kvs"][0]["value"], b64(VALUE))
 
 
 if __name__ == "__main__":

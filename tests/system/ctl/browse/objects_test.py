@@ -201,11 +201,11 @@ class Denials(BrowseCase):
         file = os.path.join(self.scratch, "keys.json")
         with open(file, "w") as out:
             json.dump(dict.fromkeys(keys, "new"), out)
-        user = self.limited_user(read="/", readwrite="/registry/b/")
-        refusal = self.refusal("import", file, user)
+        login = [self.limited_user(read="/", readwrite="/registry/b/"), "--dial-timeout=60s"]
+        refusal = self.refusal("import", file, *login)
         self.assertIn('cannot import "/registry/a/1": etcdserver: permission denied', refusal)
         self.assertIn("2 of 3 keys are imported", refusal)
-        done = self.run_ctl("del", "--pattern", "/registry/**", "--prev-kv", user, status=1)
+        done = self.run_ctl("del", "--pattern", "/registry/**", "--prev-kv", *login, status=1)
         self.assertIn("cannot delete /registry/a/1: permission denied. At least 2 of 3",
                       done.stderr)
         self.assertEqual(done.stdout, "2\n/registry/b/1\nnew\n/registry/b/2\nnew\n")

@@ -1,5 +1,6 @@
-// For LD_PRELOAD: in every read-only map of a file, one page fails with SIGBUS. read(2) still works,
-// as when the kernel has evicted a page that was read before, and the disk is away for a moment.
+// For LD_PRELOAD: in every read-only map of a file, one page fails with SIGBUS. read(2) still
+// works, as when the kernel has evicted a page that was read before, and the disk is away for a
+// moment.
 //
 //   FAILING_TEXT      the first page with this text fails
 //   FAILING_TRIGGER   a file. New maps fail only while it exists.
@@ -12,8 +13,8 @@
 #include <unistd.h>
 
 void* mmap64(void* at, size_t size, int access, int flags, int descriptor, off64_t offset) {
-  char* const map = (char*)syscall(SYS_mmap, at, size, (long)access, (long)flags, (long)descriptor,
-                                   offset);
+  char* const map =
+      (char*)syscall(SYS_mmap, at, size, (long)access, (long)flags, (long)descriptor, offset);
   struct stat file;
   if (map == MAP_FAILED || descriptor < 0 || access != PROT_READ || offset != 0) return map;
   if (stat(getenv("FAILING_TRIGGER"), &file) != 0 || fstat(descriptor, &file) != 0) return map;

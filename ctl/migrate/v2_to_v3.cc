@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include "ctl/migrate/commands.h"
-#include "ctl/migrate/writer.h"
-#include "ctl/shell/io/transfer_progress.h"
+#include "ctl/migrate/v2_keys.h"
+#include "ctl/transfer/batch_writer.h"
 #include "ctl/v2/keys.h"
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/context.h"
@@ -74,19 +74,35 @@ Outcome<> V2ToV3::run(v3::Context& context, const std::vector<std::string>& args
   auto tree = read_tree(context, directory);
   if (!tree) return tree.error();
   const std::vector<FlatKey> keys = flatten(*std::move(tree));
-  Writer writer{**client, prefix_, [&context] { return context.deadline(); }};
-  if (auto fits = writer.check_quota(keys, context.flags().command_timeout); !fits) return fits;
-  TransferProgress progress{"copying", Unit::keys, context.err()};
-  for (std::size_t done = 0; done < keys.size();) {
-    const std::size_t count = Writer::batch_size(keys, done);
-    if (const auto written = writer.write(&keys[done], count); !written) return written.error();
-    done += count;
-    progress.show(done, keys.size());
+  transfer::BatchWriter writer{**client,
+                               {.timeout = context.flags().command_timeout,
+                                .verb = "copy",
+                                .ttls_read_at = std::chrono::steady_clock::now()}};
+  const auto for_each = [&](const transfer::TakeEntry& take) -> Status {
+    for (const FlatKey& key : keys) {
+      if (Status taken = take({prefix_ + key.name, key.value, key.ttl}); !taken) return taken;
+    }
+    return {};
+  };
+  const transfer::EntrySource entries{keys.size(), for_each};
+  v3::Growth growth;
+  for (const FlatKey& key : keys)
+    growth.add_put(prefix_.size() + key.name.size() + key.value.size());
+  Status done = writer.check_space(entries, growth, context.err());
+  if (done) done = writer.write(entries, "copying", context.err());
+  const transfer::ImportCounts& counts = writer.counts();
+  if (!done) {
+    Failure failure{kExitError, done.error().message};
+    if (writer.may_have_written()) {
+      failure.after =
+          fmt::format("At least {} of {} keys are copied. Run the command again for the rest.\n",
+                      counts.total(), keys.size());
+    }
+    return failure;
   }
-  progress.clear();
   warn_of_lost_bytes(keys, context.err());
-  context.out() << fmt::format("{} copied, {} already there\n", writer.written(),
-                               writer.unchanged());
+  context.out() << fmt::format("{} copied, {} already there\n", counts.created + counts.changed,
+                               counts.unchanged);
   return {};
 }
 

@@ -6,35 +6,36 @@
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "ctl/shell/io/transfer_progress.h"
 #include "ctl/v3/client/error_text.h"
 #include "ctl/v3/client/kube_objects.h"
 #include "ctl/v3/client/range_reader.h"
 
 namespace quorate::ctl::transfer {
-namespace {
 
 namespace pb = etcdserverpb;
 
 // A key that has a lease keeps it, so that a second import does not prolong the key's life.
-bool is_equal(const mvccpb::KeyValue& stored, const Entry& entry) {
+bool BatchWriter::is_equal(const mvccpb::KeyValue& stored, const Entry& entry) const {
+  if (options_.ttls_read_at && entry.ttl_seconds > 0) return false;
   return stored.value() == entry.value && (stored.lease() != 0) == (entry.ttl_seconds > 0);
 }
 
-Error batch_failure(std::span<const Entry> batch, const Error& error) {
+Error BatchWriter::batch_failure(std::span<const Entry> batch, const Error& error) const {
+  const Entry& first = batch.front();
   const std::string more = batch.size() == 1 ? "" : fmt::format(" and {} more", batch.size() - 1);
-  return bad_line(batch.front().line,
-                  fmt::format("cannot import {}{}: {}", quoted_name(batch.front().key), more,
-                              v3::error_text(error)));
+  const std::string text = fmt::format("cannot {} {}{}: {}", options_.verb, quoted_name(first.key),
+                                       more, v3::error_text(error));
+  return first.line == 0 ? Error{error.code, text} : bad_line(first.line, text);
 }
-
-}  // namespace
 
 // A transaction without comparisons never runs its failure branch, but the branch counts as size.
 // It counts against the quota too.
 Result<bool> BatchWriter::fits(const Entry& entry) {
   v3::Growth growth;
   growth.add_put(entry_bytes(entry));
-  if (const Status space = v3::check_quota(client_, growth, timeout_); !space) return space.error();
+  if (const Status space = v3::check_quota(client_, growth, options_.timeout); !space)
+    return space.error();
   pb::TxnRequest probe;
   pb::PutRequest& put = *probe.add_failure()->mutable_request_put();
   put.set_key(entry.key);
@@ -59,6 +60,27 @@ Status BatchWriter::check_size(const Entry& entry) {
   return bad_line(entry.line, fmt::format("{} and its value have {} bytes, which is more than the "
                                           "request size limit; raise --max-request-bytes",
                                           quoted_name(entry.key), entry_bytes(entry)));
+}
+
+// Unchanged keys take no space. They are looked up only if the whole would not fit.
+Status BatchWriter::check_space(const EntrySource& entries, const v3::Growth& whole,
+                                std::ostream& err) {
+  Status space = v3::check_quota(client_, whole, options_.timeout, v3::AwaitCompaction::no);
+  if (space || space.error().code != Code::failed_precondition) return space;
+  Options counting = options_;
+  counting.mode = Mode::only_count;
+  BatchWriter counter{client_, counting};
+  if (Status read = counter.write(entries, "comparing", err); !read) return read;
+  return v3::check_quota(client_, counter.counts().growth, options_.timeout);
+}
+
+Status BatchWriter::write(const EntrySource& entries, const char* activity, std::ostream& err) {
+  TransferProgress progress{activity, Unit::keys, err};
+  const Status added = entries.for_each([&](Entry&& entry) {
+    progress.show(counts_.total(), entries.count);
+    return add(std::move(entry));
+  });
+  return added ? flush() : added;
 }
 
 Status BatchWriter::add(Entry&& entry) {
@@ -151,6 +173,9 @@ void BatchWriter::count(const Put& put) {
 // Revokes the leases if it fails.
 Result<pb::TxnRequest> BatchWriter::request_for(std::span<const Put> puts,
                                                 v3::WriteLeases& leases) {
+  const auto now = std::chrono::steady_clock::now();
+  const auto age =
+      std::chrono::floor<std::chrono::seconds>(now - options_.ttls_read_at.value_or(now));
   pb::TxnRequest request;
   for (const Put& each : puts) {
     const Entry& entry = *each.entry;
@@ -158,7 +183,7 @@ Result<pb::TxnRequest> BatchWriter::request_for(std::span<const Put> puts,
     put.set_key(entry.key);
     put.set_value(entry.value);
     if (entry.ttl_seconds == 0) continue;
-    const auto lease = leases.lease_for(entry.ttl_seconds);
+    const auto lease = leases.lease_for(std::max<std::int64_t>(entry.ttl_seconds - age.count(), 1));
     if (!lease) {
       leases.revoke();
       return lease.error();
@@ -170,8 +195,8 @@ Result<pb::TxnRequest> BatchWriter::request_for(std::span<const Put> puts,
 
 // Each batch has leases of its own. A lease of an earlier batch might have expired.
 Status BatchWriter::put_together(std::span<const Put> puts) {
-  if (mode_ == Mode::write && !puts.empty()) {
-    v3::WriteLeases leases{client_, timeout_};
+  if (options_.mode == Mode::write && !puts.empty()) {
+    v3::WriteLeases leases{client_, options_.timeout};
     const auto request = request_for(puts, leases);
     if (!request) return request.error();
     Status done = send(*request);
@@ -191,18 +216,18 @@ Status BatchWriter::put_objects(std::span<const Put> puts) {
   const auto failure = [&](std::size_t i, const Error& error) {
     return batch_failure({puts[i].entry, 1}, error);
   };
-  if (mode_ == Mode::only_count || puts.size() < 2) {
+  if (options_.mode == Mode::only_count || puts.size() < 2) {
     const Status done = put_together(puts);
     return done ? done : failure(0, done.error());
   }
-  v3::WriteLeases leases{client_, timeout_};
+  v3::WriteLeases leases{client_, options_.timeout};
   auto all = request_for(puts, leases);
   if (!all) return failure(0, all.error());
   std::vector<pb::TxnRequest> requests;
   for (pb::RequestOp& put : *all->mutable_success()) {
     *requests.emplace_back().add_success() = std::move(put);
   }
-  const auto results = v3::send_each(client_, requests, timeout_);
+  const auto results = v3::send_each(client_, requests, options_.timeout);
   Status done;
   bool may_use_leases = false;
   for (std::size_t i = 0; i < results.size(); ++i) {
@@ -226,12 +251,12 @@ Status BatchWriter::send(const pb::TxnRequest& puts) {
     return response ? Status{} : Status{response.error()};
   }
   const auto response = client_.call(rpc::kPut, puts.success(0).request_put(),
-                                     std::chrono::steady_clock::now() + timeout_);
+                                     std::chrono::steady_clock::now() + options_.timeout);
   return response ? Status{} : Status{response.error()};
 }
 
 Result<pb::TxnResponse> BatchWriter::txn(const pb::TxnRequest& request) {
-  return client_.call(rpc::kTxn, request, std::chrono::steady_clock::now() + timeout_);
+  return client_.call(rpc::kTxn, request, std::chrono::steady_clock::now() + options_.timeout);
 }
 
 }  // namespace quorate::ctl::transfer

@@ -5,6 +5,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
+#include <iosfwd>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -25,21 +28,35 @@ struct ImportCounts {
   [[nodiscard]] std::uint64_t total() const { return created + changed + unchanged; }
 };
 
+// The entries to write. No key occurs twice.
+struct EntrySource {
+  std::uint64_t count = 0;
+  std::function<Status(const TakeEntry&)> for_each;  // may be called several times
+};
+
 class BatchWriter {
  public:
   enum class Mode : bool { write, only_count };
-  // `client` must outlive the writer. `timeout` limits each call.
-  BatchWriter(v3::Client& client, std::chrono::nanoseconds timeout, Mode mode)
-      : client_{client}, timeout_{timeout}, mode_{mode} {}
+  struct Options {
+    std::chrono::nanoseconds timeout;  // of each call
+    Mode mode = Mode::write;
+    const char* verb = "import";  // for errors
+    // Set if the entries' TTLs have been running since this time. Each key with a TTL is then
+    // written again, with a lease for the time that it has left.
+    std::optional<EventLoop::Instant> ttls_read_at{};
+  };
+  // `client` must outlive the writer.
+  BatchWriter(v3::Client& client, const Options& options) : client_{client}, options_{options} {}
 
   // Fails if the server would refuse the entry because of its size. Changes no key.
   Status check_size(const Entry& entry);
   // The same question, with false for a refusal.
   Result<bool> fits(const Entry& entry);
 
-  // Requires: no key is added twice. After an error, nothing more may be added.
-  Status add(Entry&& entry);
-  Status flush();
+  // Fails if the quota has no space for the writes. `whole` is the growth if all keys are written.
+  Status check_space(const EntrySource& entries, const v3::Growth& whole, std::ostream& err);
+  // Shows its progress on `err`, as `activity`. Call it once.
+  Status write(const EntrySource& entries, const char* activity, std::ostream& err);
 
   [[nodiscard]] const ImportCounts& counts() const { return counts_; }
   // True once a write has succeeded, or has failed in a way that leaves its outcome open.
@@ -52,19 +69,22 @@ class BatchWriter {
     bool is_object;
   };
 
+  Status add(Entry&& entry);
+  Status flush();
   Result<std::vector<Put>> compare(std::span<const Entry> batch);
   Status put_together(std::span<const Put> puts);
   Status put_objects(std::span<const Put> puts);
   Result<v3::pb::TxnRequest> request_for(std::span<const Put> puts, v3::WriteLeases& leases);
   Status shrink_batches(std::span<const Entry> batch, const Error& refusal);
   void count(const Put& put);
+  [[nodiscard]] bool is_equal(const mvccpb::KeyValue& stored, const Entry& entry) const;
+  [[nodiscard]] Error batch_failure(std::span<const Entry> batch, const Error& error) const;
   Status send(const v3::pb::TxnRequest& puts);
   Result<v3::pb::TxnResponse> txn(const v3::pb::TxnRequest& request);
   [[nodiscard]] std::size_t fitting(std::span<const Entry> entries) const;
 
   v3::Client& client_;
-  const std::chrono::nanoseconds timeout_;
-  const Mode mode_;
+  const Options options_;
   // A server allows 128 operations and 1.5 MiB unless its flags say otherwise.
   std::size_t batch_keys_max_ = 128;
   std::size_t batch_bytes_max_ = std::size_t{1} << 20;

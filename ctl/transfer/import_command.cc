@@ -212,27 +212,6 @@ Status FileCheck::take(Entry&& entry) {
   return added;
 }
 
-Status write_spool(const Spool& spool, BatchWriter& writer, const char* activity,
-                   std::ostream& err) {
-  TransferProgress progress{activity, Unit::keys, err};
-  const Status added = spool.for_each([&](Entry&& entry) {
-    progress.show(writer.counts().total(), spool.count());
-    return writer.add(std::move(entry));
-  });
-  return added ? writer.flush() : added;
-}
-
-// Unchanged keys take no space. They are looked up only if the whole file would not fit.
-Status check_space(v3::Context& context, v3::Client& client, const Spool& spool,
-                   const v3::Growth& whole) {
-  const auto timeout = context.flags().command_timeout;
-  Status fits = v3::check_quota(client, whole, timeout, v3::AwaitCompaction::no);
-  if (fits || fits.error().code != Code::failed_precondition) return fits;
-  BatchWriter counter{client, timeout, BatchWriter::Mode::only_count};
-  if (Status read = write_spool(spool, counter, "comparing", context.err()); !read) return read;
-  return v3::check_quota(client, counter.counts().growth, timeout);
-}
-
 constexpr const char* kImportDescription =
     R"(Writes the keys of a file that `export` wrote, or of a map such as {"app/name": "demo"}.
 Also reads the output of `consul kv export` and of `get -w json`, and files compressed with
@@ -337,8 +316,10 @@ Outcome<> Import::run(v3::Context& context, const std::vector<std::string>& args
 
 Outcome<> Import::import_file(v3::Context& context, v3::Client& client, InputFile& file) const {
   Spool spool{temp_directory(context.invocation().variable("TMPDIR"))};
-  BatchWriter writer{client, context.flags().command_timeout,
-                     is_dry_run_ ? BatchWriter::Mode::only_count : BatchWriter::Mode::write};
+  BatchWriter writer{
+      client,
+      {.timeout = context.flags().command_timeout,
+       .mode = is_dry_run_ ? BatchWriter::Mode::only_count : BatchWriter::Mode::write}};
   std::optional<FileCheck> check{std::in_place, file, options_, writer, spool, context.err()};
   const auto warnings = check->run();
   const std::uint64_t skipped = check->skipped();
@@ -346,8 +327,10 @@ Outcome<> Import::import_file(v3::Context& context, v3::Client& client, InputFil
   check.reset();  // clears its progress line
   if (!warnings) return warnings.error();
   for (const std::string& warning : *warnings) context.err() << "Warning: " << warning << ".\n";
-  Status done = check_space(context, client, spool, growth);
-  if (done) done = write_spool(spool, writer, "importing", context.err());
+  const EntrySource entries{spool.count(),
+                            [&](const TakeEntry& take) { return spool.for_each(take); }};
+  Status done = writer.check_space(entries, growth, context.err());
+  if (done) done = writer.write(entries, "importing", context.err());
   if (!done) {
     Failure failure = import_failure(file, done.error(), kNothingWritten);
     failure.status = kExitError;

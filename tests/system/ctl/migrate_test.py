@@ -3,6 +3,7 @@
 Exit status 77 (skipped) when QUORATE_PEERS names no etcd.
 """
 
+import json
 import tempfile
 
 from support.cases.cluster_case import ClusterCase
@@ -41,9 +42,7 @@ class MigrateTest(ClusterCase):
                        *[f"--v2-endpoints=http://127.0.0.1:{self.old.client_port}"])
 
     def test_keys_beyond_the_quota_are_refused_beforehand(self):
-        folder = self.enterContext(tempfile.TemporaryDirectory(prefix="quorate-migrate-"))
-        self.new = self.enterContext(
-            LoneServer("quorate", self.program, ["--quota-backend-bytes=250000"], folder))
+        self.new = self.lone_server("small", "--quota-backend-bytes=250000")
         self.addCleanup(self.v2, "rm", "--recursive", "/large")
         for name in "abc":
             self.v2("set", "/large/" + name, "x" * 100_000)
@@ -74,6 +73,35 @@ class MigrateTest(ClusterCase):
         self.assertEqual(self.migrate("--prefix=", "/_many"),
                          f"0 copied, {MANY} already there\n")
         self.assertEqual(len(self.v3("get", "/_many/", "--prefix").splitlines()), 2 * MANY)
+
+    def stored(self, prefix):
+        return json.loads(self.v3("get", "--prefix", prefix, "-w=json"))["kvs"]
+
+    def test_batches_shrink_to_the_servers_limits(self):
+        self.new = self.lone_server("small", "--max-txn-ops=50", "--max-request-bytes=20000")
+        for i in range(60):
+            ask(self.old, "PUT", f"/_limits/{i}", value="x" * 1000)
+        self.assertEqual(self.migrate("--prefix=", "/_limits"), "60 copied, 0 already there\n")
+        self.assertEqual(len(self.stored("/_limits/")), 60)
+        ask(self.old, "PUT", "/_limits/large", value="x" * 30_000)
+        refusal = self.migrate("--prefix=/again", "/_limits", status=1)
+        self.assertIn('cannot copy "/again/_limits/large": etcdserver: request is too large',
+                      refusal)
+        self.assertIn("At least 60 of 61 keys are copied", refusal)
+
+    def test_a_second_run_gives_an_unchanged_key_its_new_ttl(self):
+        self.new = self.lone_server("own")
+        for seconds in (500, 5000):
+            self.v2("set", "/_session/a", "x", "--ttl", str(seconds))
+            self.assertEqual(self.migrate("--prefix=", "/_session"), "1 copied, 0 already there\n")
+            lease = self.new.ask("lease/timetolive", {"ID": self.stored("/_session/")[0]["lease"]})
+            self.assertIn(int(lease["grantedTTL"]), range(seconds - 200, seconds + 1))
+
+    def test_each_kubernetes_object_gets_its_own_revision(self):
+        for i in range(5):
+            ask(self.old, "PUT", f"/_pods/{i}", value="x")
+        self.migrate("--prefix=/registry", "/_pods")
+        self.assertEqual(len({kv["mod_revision"] for kv in self.stored("/registry/")}), 5)
 
     def test_bytes_that_json_cannot_show_are_named(self):
         self.v2("set", "/_binary/text", "größe")

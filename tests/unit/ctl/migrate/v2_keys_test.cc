@@ -2,8 +2,6 @@
 
 #include <doctest/doctest.h>
 
-#include "ctl/migrate/writer.h"
-
 using namespace quorate::ctl;
 using namespace quorate::ctl::migrate;
 
@@ -39,15 +37,4 @@ TEST_CASE("a key lives as long as all directories above it") {
             {"key":"/d/3","value":"c","expiration":"x","ttl":50},
             {"key":"/d/4","value":"over","expiration":"x"}]}])"))) ==
         "/d/1=a 9\n/d/2=b 5\n/d/3=c 9\n");
-}
-
-TEST_CASE("keys are written in parts that a server takes") {
-  std::vector<FlatKey> keys(250, {"/key", "value", 0});
-  CHECK(Writer::batch_size(keys, 0) == 100);
-  CHECK(Writer::batch_size(keys, 200) == 50);
-  CHECK(Writer::batch_size(keys, 250) == 0);
-  keys[1].value.assign(2'000'000, 'x');
-  CHECK(Writer::batch_size(keys, 0) == 1);
-  // A large key goes alone; the server decides if it is too large.
-  CHECK(Writer::batch_size(keys, 1) == 1);
 }

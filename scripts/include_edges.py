@@ -103,13 +103,13 @@ FOLDERS = {
               " ctl/contexts server/datadir",
     "ctl/v3/output": "common common/kube proto ctl/shell ctl/v3/client",
     "ctl/v3/client": "common common/client common/dial common/grpc common/http proto ctl/shell"
-                     " server/backend_port",
+                     " common/kube server/backend_port",
     "ctl/v3": "common common/boltfile common/client common/dial proto ctl/shell ctl/v3/client"
               " common/pack common/s3 ctl/contexts ctl/v3/output",
     "ctl/offline": "common common/boltfile proto ctl/shell ctl/v3/output server/backup"
                    " common/pack common/s3 server/datadir server/membership",
     "ctl/migrate": "common common/client proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client server/config"
-                   " common/dial common/grpc common/tls server/datadir",
+                   " common/dial common/grpc common/tls ctl/transfer server/datadir",
     "ctl/browse": "common common/client proto ctl/offline ctl/shell ctl/v3"
                   " common/kube ctl/v3/client ctl/v3/output",
     "ctl/keys": "common common/client proto ctl/browse ctl/shell ctl/v3 ctl/v3/client"

@@ -38,8 +38,9 @@ constexpr std::uint64_t kSectorBytes = 512;
 std::string own_name_of(const std::string& argument) {
   std::error_code ignored;
   const fs::path backend = fs::path{argument}.parent_path().parent_path() / "table.db";
-  const bool is_etcds_name = datadir::stands_for_backend(argument) && fs::exists(backend, ignored);
-  return is_etcds_name ? backend.string() : argument;
+  const bool is_etcds_name =
+      datadir::stands_for_backend(argument) || datadir::name_with_data(backend) == argument;
+  return is_etcds_name && fs::exists(backend, ignored) ? backend.string() : argument;
 }
 
 // The directory `member` under another name, as after `mv member member.before`.
@@ -75,7 +76,7 @@ std::string first_bytes(const std::string& path, std::size_t count) {
 
 bool is_sqlite_file(const std::string& path) {
   constexpr std::string_view kMagic = "SQLite format 3";
-  return first_bytes(path, kMagic.size()) == kMagic;
+  return first_bytes(datadir::name_with_data(path), kMagic.size()) == kMagic;
 }
 
 // Calls `work` with a function that fails after a signal. The signal ends the process only after

@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "common/fs/durable.h"
-#include "common/fs/held_directory.h"
 #include "common/text/go_text.h"
 #include "server/backend/backend_copy.h"
 #include "server/backend/checkpoint.h"
 #include "server/backend/snapshot/replace_backend.h"
+#include "server/backend/sqlite/backend_link.h"
 #include "server/backend/sqlite/side_files.h"
 
 namespace quorate::backend {
@@ -99,7 +99,7 @@ Status BackendFile::try_rename(const std::string& successor, IfUnknown if_unknow
       (others == KeptFile::Others::unknown && if_unknown == IfUnknown::refuse)) {
     return refusal(kFileInUse);
   }
-  if (held::rename(successor.c_str(), path().c_str()) != 0) {
+  if (!rename_to_backend(successor, path())) {
     return refusal("renaming " + successor + ": " + go_errno(errno));
   }
   unsynced_rename_ = Rename{successor, std::exchange(file_, std::move(next))};

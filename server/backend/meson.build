@@ -15,6 +15,7 @@ mapped_lib = static_library(
 backend_lib = static_library(
   'backend',
   'sqlite/bulk_file.cc',
+  'sqlite/backend_link.cc',
   'backlog_copier.cc',
   'checkpoint.cc',
   'full_disk.cc',

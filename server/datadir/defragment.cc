@@ -18,7 +18,7 @@ Status defragment(const Layout& place) {
   }
   const auto lock = ExclusiveLock::take_with_log(place);
   if (!lock) return lock.error();
-  if (const Status own = check_not_overwritten(place); !own) return own;
+  if (const Status own = claim_backend(place); !own) return own;
   try {
     backend::Options options;
     options.path = place.backend.string();

@@ -5,22 +5,22 @@
 #include <fcntl.h>
 #include <string>
 #include <string_view>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "common/boltfile/meta.h"
-#include "common/fs/change_owner.h"
 #include "common/fs/descriptor.h"
 #include "common/fs/durable.h"
 #include "common/fs/posix_disk.h"
 #include "common/text/go_text.h"
+#include "server/backend/sqlite/backend_link.h"
+#include "server/datadir/file_owner.h"
 
 namespace quorate::datadir {
 namespace fs = std::filesystem;
 
 namespace {
 
-constexpr const char* kLinkTarget = "../table.db";
+constexpr std::string_view kLinkTarget = backend::kBackendFromLink;
 // etcd writes this file to test its access to `snap`, and exits if a directory has the name.
 constexpr const char* kAccessProbe = "snap/.touch";
 // Only append to this text: write_guard_file() completes a file that has its beginning.
@@ -42,6 +42,26 @@ std::string head_of(const fs::path& path) {
   PosixDisk disk;
   const auto head = read_small_file(disk, path, boltfile::kHeadBytes + boltfile::kMetaBytes);
   return head ? head->value_or("") : "";
+}
+
+bool is_sqlite_database(const fs::path& path) {
+  return head_of(path).starts_with("SQLite format 3");
+}
+
+bool has_size(const fs::path& path, std::uintmax_t bytes) {
+  std::error_code ignored;
+  return fs::file_size(path, ignored) == bytes;
+}
+
+bool is_form_of_symbolic_link(const fs::path& path) {
+  std::error_code ignored;
+  return fs::read_symlink(path, ignored).filename() == fs::path{kLinkTarget}.filename() ||
+         (has_size(path, kLinkTarget.size()) && head_of(path) == kLinkTarget);
+}
+
+Error link_error(const fs::path& link, int cause) {
+  return {cause == ENOSPC || cause == EDQUOT ? Code::resource_exhausted : Code::unavailable,
+          "cannot create the link " + link.string() + ": " + go_errno(cause)};
 }
 
 // False also if a file cannot be read.
@@ -72,53 +92,67 @@ Status write_guard_file(const fs::path& snap) {
 Status write_guard_link(const fs::path& snap) {
   const fs::path link = snap / "db";
   const fs::path probe = snap.parent_path() / kAccessProbe;
-  std::error_code ignored;
-  if (fs::read_symlink(link, ignored) == kLinkTarget || !stands_for_backend(link)) return {};
+  const fs::path table = snap.parent_path() / fs::path{kLinkTarget}.filename();
+  if (!stands_for_backend(link)) return {};
+  const bool was_linked = backend::is_linked(table);
   PosixDisk disk;
-  if (const Status made = make_dir_durably(disk, snap); !made) return made;
-  if (!fs::exists(snap / kLinkTarget, ignored)) {  // a first start may end before it has a backend
+  if (own_type_of(snap) == fs::file_type::not_found) {
+    if (const Status made = make_dir_durably(disk, snap); !made) return made;
+  }
+  if (backend::make_hard_link(table)) return was_linked ? Status{} : disk.sync_dir(snap);
+  std::error_code ignored;
+  if (fs::read_symlink(link, ignored) == kLinkTarget) return {};
+  // A first start has no backend yet, and etcd would create its database through the link. The link
+  // is made anyway: `snap` cannot become the file once the server holds its directory.
+  if (!fs::exists(table, ignored)) {
     if (const Status made = make_dir_durably(disk, probe); !made) return made;
   }
   if (const Status removed = remove_durably(disk, link); !removed) return removed;
-  if (::symlinkat(kLinkTarget, AT_FDCWD, link.c_str()) == 0) {
-    if (struct ::stat owner{}; ::geteuid() == 0 && ::stat(snap.c_str(), &owner) == 0) {
-      change_owner(AT_FDCWD, link.c_str(), owner.st_uid, owner.st_gid);
-    }
-    return disk.sync_dir(snap);
-  }
+  if (backend::make_symbolic_link(table)) return disk.sync_dir(snap);
   // File systems without links report that in many ways. A full disk is no reason for the file,
   // which would stay for good.
-  const int cause = errno;
-  const bool is_full = cause == ENOSPC || cause == EDQUOT;
-  if (!is_full) ::rmdir(probe.c_str());
-  if (!is_full && ::rmdir(snap.c_str()) == 0) return create_durably(disk, snap, kGuardText);
-  return Error{is_full ? Code::resource_exhausted : Code::unavailable,
-               "cannot create the link " + link.string() + ": " + go_errno(cause)};
+  const Error error = link_error(link, errno);
+  if (error.code == Code::resource_exhausted) return error;
+  ::rmdir(probe.c_str());
+  return ::rmdir(snap.c_str()) == 0 ? create_durably(disk, snap, kGuardText) : Status{error};
 }
 
 }  // namespace
 
-bool is_form_of_link(const fs::path& path) {
+bool has_link(const Layout& layout) {
   std::error_code ignored;
-  return fs::read_symlink(path, ignored).filename() == fs::path{kLinkTarget}.filename() ||
-         head_of(path) == kLinkTarget;
+  return fs::equivalent(layout.etcd_backend, layout.backend, ignored) ||
+         is_form_of_symbolic_link(layout.etcd_backend);
 }
 
 bool has_backend_copy(const Layout& layout) {
   std::error_code ignored;
-  return fs::exists(layout.backend, ignored) &&
-         (head_of(layout.etcd_backend).starts_with("SQLite format 3") ||
-          have_same_bytes(layout.etcd_backend, layout.backend));
+  if (!fs::exists(layout.backend, ignored)) {
+    return name_with_data(layout.backend) != layout.backend && has_log(layout);
+  }
+  return is_sqlite_database(layout.etcd_backend) || stands_for_backend(layout.etcd_backend);
 }
 
 bool stands_for_backend(const fs::path& path) {
   if (path.filename() != "db" || path.parent_path().filename() != "snap") return false;
-  if (own_type_of(path) == fs::file_type::not_found || is_form_of_link(path)) return true;
-  // A tool that removes duplicates may have turned table.db into a link to this file.
-  const fs::path backend = path.parent_path() / kLinkTarget;
-  std::error_code ignored;
-  return fs::canonical(backend, ignored) != fs::canonical(path.parent_path(), ignored) / "db" &&
-         have_same_bytes(path, backend);
+  if (own_type_of(path) == fs::file_type::not_found || is_form_of_symbolic_link(path)) return true;
+  const fs::path table = path.parent_path() / kLinkTarget;
+  std::error_code error;
+  const fs::path real = fs::canonical(table, error);
+  // A tool that removes duplicates may have turned table.db into a symbolic link to this file.
+  if (error || real == fs::canonical(path.parent_path(), error) / "db") return false;
+  return fs::equivalent(path, table, error) || has_size(path, 0) ||
+         (backend::is_relinking(table) && !is_bolt_file(path)) || have_same_bytes(path, table);
+}
+
+fs::path name_with_data(const fs::path& backend) {
+  const fs::path link = backend::link_of(backend);
+  const fs::file_type type = own_type_of(backend);
+  const bool is_lost =
+      type == fs::file_type::not_found || (type == fs::file_type::regular && has_size(backend, 0));
+  const bool has_data = is_lost && backend.filename() == fs::path{kLinkTarget}.filename() &&
+                        own_type_of(link) == fs::file_type::regular && is_sqlite_database(link);
+  return has_data ? link : backend;
 }
 
 bool is_bolt_file(const fs::path& path) {
@@ -136,6 +170,25 @@ Status check_not_overwritten(const Layout& layout) {
           "the cluster works, replace this member instead"};
 }
 
+Status claim_backend(const Layout& layout) {
+  // In a container's image, the first open for writing copies the file to the upper layer, and
+  // separates it from its other names (Linux's overlayfs.rst, "Non-standard behavior"). That must
+  // happen before the link is checked.
+  (void)Descriptor::open(layout.backend, O_RDWR);
+  if (name_with_data(layout.backend) == layout.backend) return check_not_overwritten(layout);
+  if (!has_backend_copy(layout)) {
+    return Error{Code::failed_precondition,
+                 layout.etcd_backend.string() +
+                     " holds a backend, but table.db and the WAL are missing. Check --wal-dir, and "
+                     "that its disk is mounted. To use that file alone, run `quoratectl snapshot "
+                     "restore --skip-hash-check` on it. To start without its data, move it away"};
+  }
+  PosixDisk disk;
+  const Status moved = rename_durably(disk, layout.etcd_backend, layout.backend);
+  if (moved) (void)backend::make_hard_link(layout.backend);
+  return moved;
+}
+
 Status write_guard(const fs::path& member) {
   const fs::path snap = member / "snap";
   const fs::file_type type = own_type_of(snap);
@@ -144,16 +197,36 @@ Status write_guard(const fs::path& member) {
   return write_guard_link(snap);
 }
 
-void guard_missing_backend(const Layout& layout) {
-  PosixDisk disk;
-  if (is_form_of_link(layout.etcd_backend)) {
-    (void)make_dir_durably(disk, layout.member / kAccessProbe);
+Status unlink_backend(const Layout& layout) {
+  if (!backend::is_linked(layout.backend) && !is_form_of_symbolic_link(layout.etcd_backend)) {
+    return {};
   }
+  PosixDisk disk;
+  const fs::path probe = layout.member / kAccessProbe;
+  if (make_dir_durably(disk, probe)) {  // the member works without it
+    if (const auto owner = service_owner(layout.member)) (void)give_to(*owner, probe);
+  }
+  return remove_durably(disk, layout.etcd_backend);
 }
 
-void unguard_missing_backend(const Layout& layout) {
+Status link_backend(const Layout& layout) {
+  const fs::path& link = layout.etcd_backend;
+  if (own_type_of(link.parent_path()) != fs::file_type::directory) return {};
+  Status linked;
+  if (own_type_of(link) == fs::file_type::not_found || is_form_of_symbolic_link(link)) {
+    if (backend::make_hard_link(layout.backend)) {
+      (void)sync_directory(link.parent_path());  // or the next start links it again
+    } else {
+      linked = link_error(link, errno);
+      if (own_type_of(layout.backend) == fs::file_type::symlink) {
+        linked = Error{Code::failed_precondition, layout.backend.string() + " is a symbolic link"};
+      }
+      (void)backend::make_symbolic_link(layout.backend);  // it may exist already
+    }
+  }
   const fs::path probe = layout.member / kAccessProbe;
-  if (own_type_of(probe) == fs::file_type::directory) ::rmdir(probe.c_str());
+  if (own_type_of(probe) == fs::file_type::directory && has_link(layout)) ::rmdir(probe.c_str());
+  return linked;
 }
 
 }  // namespace quorate::datadir

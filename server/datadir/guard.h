@@ -1,11 +1,14 @@
-// member/snap in Quorate's directory. It keeps etcd from starting there, in one of two forms:
+// member/snap in Quorate's directory. It keeps etcd from starting there, in one of three forms:
 //
-//   the link   snap/db -> ../table.db   etcd exits, because that is not a bbolt file
-//   the file   snap, with some text     etcd exits, because it cannot create its directory
+//   the link    snap/db is table.db        etcd exits, because that is not a bbolt file
+//   the probe   snap/.touch, a directory   etcd exits, because it cannot write a file of that name
+//   the file    snap, with some text       etcd exits, because it cannot create its directory
 //
-// Start scripts for etcd remove a member whose snap/db is missing, so the link is the usual form.
-// Releases before 0.7 mistake it for etcd's database and refuse to start. So a directory that has
-// the file keeps it. A file system without symbolic links also gets the file.
+// Start scripts for etcd remove a member whose snap/db is missing, and backup scripts copy it. So
+// the usual form is a hard link (server/backend/sqlite/backend_link.h). Where that cannot be
+// made, the link is symbolic, as it always was in 0.7.0. The probe serves until the link is made.
+// Releases before 0.7 mistake the link for etcd's database and refuse to start. So a directory that
+// has the file keeps it. A file system without links also gets the file.
 #pragma once
 
 #include <filesystem>
@@ -15,17 +18,22 @@
 
 namespace quorate::datadir {
 
-// True for the link. Some tools make a link absolute, so that it leads to the original directory.
-// Others unpack it as a file that holds the target's name.
-[[nodiscard]] bool is_form_of_link(const std::filesystem::path& path);
+// True if snap/db is a hard or symbolic link. Some tools make a symbolic link absolute, so that it
+// leads to the original directory. Others unpack it as a file that holds the target's name.
+// Never opens the backend.
+[[nodiscard]] bool has_link(const Layout& layout);
 
-// True if snap/db is a copy of a backend, perhaps from another moment. False without table.db: the
-// copy is then the only data here, and the member must not start empty.
+// True if snap/db is a copy of a backend, perhaps empty or from another moment. False without both
+// table.db and a WAL: the copy is then the only data here, and the member must not start empty.
 [[nodiscard]] bool has_backend_copy(const Layout& layout);
 
-// True if `path` is a snap/db that holds nothing of its own: it is missing, a form of the link, or
-// an exact copy of table.db. May read both files in full.
+// True if `path` is a snap/db that holds nothing of its own: it is missing or empty, a link, an
+// exact copy of table.db, or the file that table.db has just replaced. May read both files in full.
 [[nodiscard]] bool stands_for_backend(const std::filesystem::path& path);
+
+// Some tools, such as `kubectl cp`, unpack the second name of a file as an empty file, or drop it.
+// Returns snap/db if that has happened to `backend`, and otherwise `backend`.
+[[nodiscard]] std::filesystem::path name_with_data(const std::filesystem::path& backend);
 
 // True if the file begins like a snapshot or a database of etcd.
 [[nodiscard]] bool is_bolt_file(const std::filesystem::path& path);
@@ -34,12 +42,17 @@ namespace quorate::datadir {
 // would write the pages of a table.db-wal into the snapshot.
 Status check_not_overwritten(const Layout& layout);
 
+// Calls check_not_overwritten(), and gives table.db its data back if only snap/db has it. Call
+// before SQLite opens the backend for writing: it deletes the table.db-wal of an empty table.db.
+// Requires: the caller holds DIR/LOCK.
+Status claim_backend(const Layout& layout);
+
 // Creates or repairs the guard, durably. Replaces snap/db only if it stands for the backend.
 Status write_guard(const std::filesystem::path& member);
 
-// Without table.db the link dangles, and etcd would create its database through it. Call the first
-// function if table.db is missing or will be, and the second once it exists. Both ignore failures.
-void guard_missing_backend(const Layout& layout);
-void unguard_missing_backend(const Layout& layout);
+// Replaces the link with the probe, durably. Call before table.db is moved or deleted.
+Status unlink_backend(const Layout& layout);
+// Replaces the probe or a symbolic link with the hard link. SQLite may have the backend open.
+Status link_backend(const Layout& layout);
 
 }  // namespace quorate::datadir

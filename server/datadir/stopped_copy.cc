@@ -31,7 +31,7 @@ class TreeCopy {
   TreeCopy(const Layout& source, std::optional<FileOwner> owner) : source_{source}, owner_{owner} {}
 
   // Skips files that exist in the target. Also skips the source's `member` and WAL directories,
-  // which the caller copies separately, and the link snap/db, which NewDirectory creates.
+  // which the caller copies separately, and a snap/db that is the backend under another name.
   Status copy(const fs::path& from, const fs::path& to) const {
     std::error_code error;
     if (!fs::exists(to, error)) fs::create_directory(to, from, error);
@@ -50,17 +50,19 @@ class TreeCopy {
     std::error_code ignored;
     return path.filename() == "lost+found" || fs::exists(fs::symlink_status(target, ignored)) ||
            fs::equivalent(path, source_.member, ignored) ||
-           fs::equivalent(path, source_.wal, ignored) || stands_for_backend(path);
+           fs::equivalent(path, source_.wal, ignored) || stands_for_backend(path) ||
+           (path == source_.etcd_backend && path == name_with_data(source_.backend));
   }
 
   Status copy_entry(const fs::directory_entry& entry, const fs::path& to) const {
     std::error_code error;
+    const fs::path from = name_with_data(entry.path());
     // Follow a link to a file. Otherwise the copy could share its backend with the original.
     if (entry.is_symlink(error) && !entry.is_regular_file(error)) {
       fs::copy_symlink(entry.path(), to, error);
     } else if (entry.is_directory(error)) {
       return copy(entry.path(), to);
-    } else if (entry.is_regular_file(error) && fs::copy_file(entry.path(), to, error)) {
+    } else if (entry.is_regular_file(error) && fs::copy_file(from, to, error)) {
       return bring_to_disk(to);
     }
     return error ? Status{copy_error(entry.path(), error.value())} : Status{};

@@ -123,12 +123,13 @@ class Member(Server):
 
     def file_bytes(self) -> int:
         """The disk space of the data directory."""
-        total = 0
+        sizes = {}  # by inode, so that a hard link counts once
         for directory, _, names in os.walk(self.data):
             for name in names:
                 with contextlib.suppress(FileNotFoundError):  # the member has just removed it
-                    total += Path(directory, name).lstat().st_blocks * 512
-        return total
+                    file = Path(directory, name).lstat()
+                    sizes[file.st_ino] = file.st_blocks * 512
+        return sum(sizes.values())
 
     def threads(self) -> dict[str, float]:
         """The CPU seconds of the threads, by their names. "main" is the first thread."""

@@ -3,6 +3,7 @@
 import contextlib
 import json
 import os
+import shutil
 import tempfile
 import time
 
@@ -34,10 +35,9 @@ class ClusterMember(Member):
 
     def prepare_rollback(self):
         """The step of docs/upgrade.md for a release before 0.7."""
-        link = os.path.join(self.directory, "member", "snap", "db")
-        if os.path.islink(link):
-            os.remove(link)
-            os.rmdir(os.path.dirname(link))
+        snap = os.path.join(self.directory, "member", "snap")
+        if os.path.isdir(snap):
+            shutil.rmtree(snap)
 
 
 def make_members(program, directory, names, *flags):

@@ -82,6 +82,25 @@ std::string link_target(std::filesystem::path path) {
   return path;
 }
 
+// True for a member's backend under both its names, for SQLite's files beside it, and for the
+// WAL (server/datadir/layout.h).
+bool is_file_of_member(const std::filesystem::path& path) {
+  std::error_code ignored;
+  const std::filesystem::path folder = std::filesystem::absolute(path, ignored).parent_path();
+  const auto is_member = [&](const std::filesystem::path& dir) {
+    const auto has = [&](const char* name) { return std::filesystem::exists(dir / name, ignored); };
+    return has("table.db") && (has("snap") || has("wal"));
+  };
+  const auto is_in = [&](const char* name) {
+    return is_member(folder / "..") &&
+           std::filesystem::equivalent(folder, folder / ".." / name, ignored);
+  };
+  const std::string name = path.filename();
+  return ((name == "table.db" || name == "table.db-wal" || name == "table.db-shm") &&
+          is_member(folder)) ||
+         (name == "db" && is_in("snap")) || (name.ends_with(".wal") && is_in("wal"));
+}
+
 void warn_of_file(const std::string& path, std::string_view text) {
   (void)write_all(STDERR_FILENO, fmt::format("Warning: {} {}.\n", path, text));
 }
@@ -129,6 +148,13 @@ Result<PartFile> PartFile::create(const std::string& name) {
     return PartFile{name, name, std::move(descriptor)};
   }
   const std::string path = link_target(name);
+  if (is_file_of_member(name) || is_file_of_member(path)) {
+    return Error{Code::unknown,
+                 name +
+                     " belongs to a member's data directory, and the member would not start after "
+                     "it is replaced: choose another path. To start a member from a snapshot, use "
+                     "`snapshot restore`"};
+  }
   remove_abandoned_parts(path);
   std::string part = fmt::format("{}{}{}", path, kRandomPlace, kPartEnding);
   Descriptor descriptor{::mkostemps(part.data(), kPartEnding.size(), O_CLOEXEC)};

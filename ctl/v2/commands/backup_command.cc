@@ -2,6 +2,7 @@
 
 #include "ctl/v2/commands/commands.h"
 #include "server/datadir/directory_lock.h"
+#include "server/datadir/guard.h"
 #include "server/datadir/running_copy.h"
 #include "server/datadir/stopped_copy.h"
 
@@ -36,6 +37,10 @@ Outcome<> run_backup(const Request& request) {
   const Status copied = lock.is_in_use() ? datadir::copy_running(source, target)
                                          : datadir::copy_stopped(source, target);
   if (!copied) return marked_failure(kExitError, copied.error().message);
+  // Recipes for etcd copy the live snap/db into the backup next. Through a link, that would
+  // overwrite the backup's backend with one that does not match its WAL.
+  const Status unlinked = datadir::unlink_backend(target);
+  if (!unlinked) return marked_failure(kExitError, unlinked.error().message);
   return {};
 }
 

@@ -6,6 +6,7 @@
 
 #include "common/fs/descriptor.h"
 #include "common/fs/held_directory.h"
+#include "server/backend/sqlite/backend_link.h"
 #include "server/backend/sqlite/sqlite.h"
 
 namespace quorate::backend {
@@ -32,7 +33,7 @@ void replace_backend(const std::string& successor, const std::string& path) {
     insist(held::unlink(file.c_str()) == 0 || errno == ENOENT, file);
   }
   sync_folder_of(path);
-  insist(held::rename(successor.c_str(), path.c_str()) == 0, successor);
+  insist(rename_to_backend(successor, path), successor);
   sync_folder_of(path);
   sync_folder_of(successor);
 }

@@ -74,6 +74,7 @@ KeptFile::Others search_proc(int descriptor) {
       if (each->path() == own) continue;
       if (fs::read_symlink(*each, error) == file) return KeptFile::Others::some;
       if (may_hide_descriptor(error)) is_certain = false;
+      if (fs::equivalent(*each, own, error)) return KeptFile::Others::some;  // by another name
     }
   }
   return is_certain && !error ? KeptFile::Others::none : KeptFile::Others::unknown;

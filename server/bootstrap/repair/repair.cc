@@ -230,11 +230,13 @@ void give_up_data(const Context& context, const datadir::CorruptionError& corrup
                              (". --auto-repair will not repair this member: " + assessment.reason)};
   }
   ENSURE(!context.config.cluster.force_new_cluster);
-  datadir::guard_missing_backend(context.place);
   PosixDisk disk;
-  const Status begun = begin_repair(disk, context.place,
-                                    {assessment.cluster, assessment.member, assessment.peer_urls,
-                                     corruption.finding(), has_log_apart(context.place)});
+  Status begun = datadir::unlink_backend(context.place);
+  if (begun) {
+    begun = begin_repair(disk, context.place,
+                         {assessment.cluster, assessment.member, assessment.peer_urls,
+                          corruption.finding(), has_log_apart(context.place)});
+  }
   if (!begun) {
     throw std::runtime_error{"cannot move the corrupt files aside: " + begun.error().message +
                              ". Fix that, and restart this member"};

@@ -64,7 +64,7 @@ Status copy_for_sqlite(const fs::path& from, const fs::path& to) {
 }
 
 Status copy_closed_backend(const fs::path& backend, const fs::path& copy) {
-  if (Status copied = copy_for_sqlite(backend, copy); !copied) return copied;
+  if (Status copied = copy_for_sqlite(name_with_data(backend), copy); !copied) return copied;
   const std::string write_ahead = backend.string() + "-wal";
   std::error_code error;
   if (!fs::exists(write_ahead, error) && !error) return {};
@@ -85,7 +85,8 @@ Result<wal::Contents> copy_own(const Layout& member, const Layout& copy) {
   // The WAL has its writes too.
   for (const char* ending : {"", "-wal", "-shm"})
     fs::remove(copy.backend.string() + ending, ignored);
-  if (const Status alone = copy_for_sqlite(backend, copy.backend); !alone) return alone.error();
+  const Status alone = copy_for_sqlite(name_with_data(backend), copy.backend);
+  if (!alone) return alone.error();
   if (is_of_one_moment(copy.backend)) return log;
   return Error{Code::data_loss,
                backend.string() +

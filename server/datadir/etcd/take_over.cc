@@ -5,9 +5,15 @@
 #include <string>
 #include <vector>
 
+#include "common/fs/durable.h"
 #include "common/fs/held_directory.h"
 #include "common/fs/posix_disk.h"
 #include "common/text/hex.h"
+#include "server/backend/snapshot/snapshot_meta.h"
+#include "server/backend/sqlite/backend_link.h"
+#include "server/backend/sqlite/sqlite.h"
+#include "server/backend/verification.h"
+#include "server/datadir/backend_facts.h"
 #include "server/datadir/etcd/database.h"
 #include "server/datadir/etcd/etcd_lock.h"
 #include "server/datadir/etcd/etcd_log.h"
@@ -86,12 +92,34 @@ Status clear_failed_start(const Layout& place, const Log& log) {
   return {};
 }
 
-// The file may come from a copy of a running member, or be a user's only backup.
-Status keep_different_copy(const Layout& place, const Log& log) {
-  std::error_code ignored;
-  if (fs::equivalent(place.etcd_backend, place.backend, ignored) ||
-      stands_for_backend(place.etcd_backend)) {
-    return {};
+// True if table.db is intact, and is the same or a later state of the cluster than snap/db.
+bool is_outdated_copy(const Layout& place) try {
+  const auto cluster = cluster_of_backend(place.etcd_backend);
+  if (!cluster || cluster != cluster_of_backend(place.backend)) return false;
+  backend::Database copy{place.etcd_backend.string(), backend::Database::Access::read};
+  backend::Database own{place.backend.string(), backend::Database::Access::read};
+  const backend::SnapshotMeta earlier = backend::meta_of(copy);
+  const backend::SnapshotMeta later = backend::meta_of(own);
+  if (earlier.applied > later.applied || earlier.term > later.term) return false;
+  backend::verify_backend(own);
+  return true;
+} catch (const backend::SqliteError&) {
+  return false;
+}
+
+// A file that may hold more than table.db is kept: it may be a user's only backup.
+Status clear_backend_copy(const Layout& place, const Log& log) {
+  const auto replace = [&] {
+    PosixDisk disk;
+    return backend::make_hard_link(place.backend) ? Status{}
+                                                  : remove_durably(disk, place.etcd_backend);
+  };
+  if (stands_for_backend(place.etcd_backend)) return replace();
+  if (is_outdated_copy(place)) {
+    log.warn(
+        "member/snap/db is an outdated copy of table.db, and is not used; replacing it with a "
+        "link. To go back to a backup, run `quoratectl snapshot restore`");
+    return replace();
   }
   const auto kept = set_snap_aside(place);
   if (!kept) return kept.error();
@@ -103,12 +131,13 @@ Status keep_different_copy(const Layout& place, const Log& log) {
 }
 
 Status renew_guard(const Layout& place, Snap found, const Log& log) {
-  if (found == Snap::backend_copy) {
-    if (const Status kept = keep_different_copy(place, log); !kept) return kept;
-  }
   // Root's new files in a held directory go to its owner, who must be able to look into `snap`.
   const auto held = HeldDirectory::hold(place.member, "wal");
-  return held ? write_guard(place.member) : Status{held.error()};
+  if (!held) return held.error();
+  if (found == Snap::backend_copy) {
+    if (const Status cleared = clear_backend_copy(place, log); !cleared) return cleared;
+  }
+  return write_guard(place.member);
 }
 
 }  // namespace
@@ -116,7 +145,7 @@ Status renew_guard(const Layout& place, Snap found, const Log& log) {
 Snap examine_snap(const Layout& layout) {
   const fs::path& database = layout.etcd_backend;
   std::error_code ignored;
-  if (!fs::is_directory(database.parent_path(), ignored) || is_form_of_link(database)) {
+  if (!fs::is_directory(database.parent_path(), ignored) || has_link(layout)) {
     return Snap::guard;
   }
   const auto items = PosixDisk{}.list(database.parent_path());
@@ -162,7 +191,9 @@ Status check_only_etcds(const Layout& place) {
 Status take_over(const Layout& place, const Clock& clock, const Log& log, Start start) {
   if (is_switching(place)) log.info("finishing an interrupted migration between etcd and Quorate");
   if (const Status finished = finish_switch(place); !finished) return finished;
-  if (const Status own = check_not_overwritten(place); !own) return own;
+  const bool was_lost = name_with_data(place.backend) != place.backend;
+  if (const Status own = claim_backend(place); !own) return own;
+  if (was_lost) log.warn("table.db was empty or missing; using the data in member/snap/db");
   if (has_etcd_data(place)) {
     const auto lock = EtcdLock::take(place);
     Status done = lock ? check_only_etcds(place) : Status{lock.error()};

@@ -130,7 +130,10 @@ class Opening {
                    " holds none. Check --wal-dir, and that its disk is mounted");
     }
     has_log ? restart() : begin(settings_.first_cluster());
-    unguard_missing_backend(paths_);
+    if (const Status linked = link_backend(paths_); !linked) {
+      log_.warn("member/snap/db is not a hard link, so a copy of it may hold no data",
+                {{"error", linked.error().message}});
+    }
     if (!settings_.is_left_alone) (void)out_.disk->remove(forced_mark(paths_));
     if (!backend_cluster_) note_cluster(paths_.backend, out_.identity.cluster);
     out_.state.size = out_.backend->size();
@@ -384,6 +387,7 @@ class Opening {
     const auto insist = [](const Status& done) {
       if (!done && done.error().code != Code::not_found) refuse(done.error().message);
     };
+    insist(unlink_backend(paths_));
     for (const char* ending : {"", "-wal", "-shm", "-journal"}) {
       insist(out_.disk->remove(paths_.backend.string() + ending));
     }

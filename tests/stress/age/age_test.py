@@ -39,7 +39,8 @@ ARCHIVE_LAG_BYTES_MAX = 24 * MEGABYTE  # less than the smallest memory budget of
 
 
 def bytes_below(folder):
-    return sum(each.lstat().st_size for each in pathlib.Path(folder).rglob("*") if each.is_file())
+    files = (each.lstat() for each in pathlib.Path(folder).rglob("*") if each.is_file())
+    return sum({file.st_ino: file.st_size for file in files}.values())  # a hard link counts once
 
 
 @contextlib.contextmanager

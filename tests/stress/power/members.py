@@ -54,6 +54,15 @@ class GuestMember(Server):
         self.await_logged("ready to serve client requests")
         wait_for("the member is healthy", self.is_ready, SLOW_SECONDS)
 
+    def check_link(self) -> None:
+        """member/snap/db is a hard link to the backend, and no outdated backend was kept. The
+        link lags for a moment when the server replaces the backend."""
+        def is_linked() -> bool:
+            inodes = self._machine.run("cd /data/m/member; ls -i table.db snap/db").split()[::2]
+            return bool(inodes[0] == inodes[1])
+        wait_for("member/snap/db is the backend", is_linked, SLOW_SECONDS)
+        expect("an outdated copy", "differs from table.db" in self.log_of_this_start(), False)
+
     def shut_down(self) -> None:
         assert self.process
         self._machine.run("kill $(cat /run/pid)")

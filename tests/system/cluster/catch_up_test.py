@@ -1,6 +1,8 @@
 """A member that has fallen behind the others' logs gets a snapshot while clients go on writing. It
 survives being killed at each step of the transfer."""
 
+import glob
+import os
 import sys
 import threading
 
@@ -87,6 +89,10 @@ def run(members):
             raise Wrong("a deleted key is back")
         if lease not in str(away.ask("lease/leases", {})):
             raise Wrong("a lease is missing")
+        if os.lstat(f"{away.directory}/member/snap/db").st_ino != os.stat(away.backend).st_ino:
+            raise Wrong("member/snap/db is not the new backend")
+        if glob.glob(f"{away.directory}/member/kept-*"):
+            raise Wrong("the old backend was kept")
         away.kill()
 
     away.start()

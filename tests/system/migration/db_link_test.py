@@ -9,17 +9,24 @@ from pathlib import Path
 
 from support.cases.member_case import main
 from support.cases.snapshot_case import SnapshotCase
+from support.encoding import b64
 from support.etcd import ETCD, needs_etcd
 from support.preload import build_library, preloading
 from support.waiting import WAIT_SECONDS, wait_for
 
 DB = "a/member/snap/db"
+TABLE = "a/member/table.db"
+REWROTE = "rewrote the backend"
 SERVICE_USER = 65534
 # Each copies `original` to `a`.
 COPIES = {
     "kept": "cp -a original a",
-    "followed": "cp -rL original a",
-    "hard link": "mkdir a; tar -chC original . | tar -xC a",
+    "two files": "cp -r original a",
+    "tar": "mkdir a; tar -cC original . | tar -xC a",
+    "empty link": f"cp -r original a; : >{DB}",
+    "empty backend": f"cp -r original a; : >{TABLE}",
+    "dropped backend": f"cp -r original a; rm {TABLE}",
+    "symbolic": f"cp -r original a; ln -sf ../table.db {DB}",
     "zip": "cd original; python3 -m zipfile -c ../zip .; python3 -m zipfile -e ../zip ../a",
     "dropped": f"cp -r original a; rm {DB}",
     "dropped with its directory": "cp -r original a; rm -r a/member/snap",
@@ -27,6 +34,26 @@ COPIES = {
     "absolute, on another machine": f'cp -r original a; ln -sf "$PWD/gone/member/table.db" {DB}',
     "as text": f"cp -r original a; rm {DB}; printf ../table.db >{DB}",
 }
+# Each copies only that file, to `copy/db`.
+FILE_COPIES = (f"cp -a {DB} copy", f"cp -r {DB} copy", "cp -r a/member/snap/. copy",
+               f"tar -c {DB} | tar -xC copy --strip-components=3")
+
+
+def leave_gaps(member):
+    """Half of each page is unused afterwards, so only a new file returns the space."""
+    for numbers in (range(10_000), range(0, 10_000, 2)):
+        for first in range(0, len(numbers), 125):
+            response = member.ask("kv/txn", {"success": [
+                {"request_put": {"key": b64(f"{number:06}"), "value": b64("v" * 360)}}
+                for number in numbers[first:first + 125]]})
+    member.ask("kv/compaction", {"revision": response["header"]["revision"], "physical": True})
+
+
+def repack(member):
+    count = member.log().count(REWROTE)
+    leave_gaps(member)
+    member.ask("maintenance/defragment", {})
+    member.await_line(REWROTE, count + 1)
 
 
 class DbLinkTest(SnapshotCase):
@@ -40,9 +67,13 @@ class DbLinkTest(SnapshotCase):
         return member
 
     def assert_link(self, name="a"):
-        link = Path(self.path(name, "member/snap/db"))
-        self.assertEqual(os.readlink(link), "../table.db")
-        self.assertTrue(link.is_file())
+        link, table = (os.lstat(self.path(name, "member", each))
+                       for each in ("snap/db", "table.db"))
+        self.assertEqual((link.st_ino, link.st_nlink), (table.st_ino, 2))
+        self.assertEqual(os.listdir(self.path(name, "member/snap")), ["db"])
+
+    def preloading(self, source, *flags):
+        return preloading(build_library(Path(__file__).with_name(source), self.directory, *flags))
 
     def kept(self):
         return [each.read_bytes() for each in Path(self.path("a/member")).glob("kept-*/snap/db")]
@@ -55,14 +86,151 @@ class DbLinkTest(SnapshotCase):
         self.assert_link("b")
         return member.start(), said
 
-    def test_a_new_directory_and_its_backups_have_the_link(self):
+    def test_every_tool_copies_the_data_of_that_path(self):
+        self.stopped()
+        self.assert_link()
+        for line in FILE_COPIES:
+            with self.subTest(line):
+                self.shell(f"rm -rf copy; mkdir copy; {line}")
+                self.assertEqual(
+                    self.ctl("snapshot", "get", "copy/db", "colour", "--skip-hash-check"),
+                    b"colour\nblue\n")
+
+    def test_a_repack_renews_the_link_and_frees_the_old_file(self):
         member = self.single()
-        member.ask("maintenance/defragment", {})
-        self.ctl("--v2", "backup", "--data-dir=a", "--backup-dir=running")
-        member.stop()
+        member.put("colour", "blue")
+        repack(member)
+        self.assert_link()
+        descriptors = Path(f"/proc/{member.process.pid}/fd")
+
+        def has_closed_old_file():
+            with contextlib.suppress(FileNotFoundError):
+                return not any("db (deleted)" in os.readlink(each)
+                               for each in descriptors.iterdir())
+        wait_for("the old file is closed", has_closed_old_file)
+        member.kill()
+        self.shell(f"cp -a {DB} copy")
+        self.assertEqual(self.restored("copy", "--skip-hash-check")[0].get("colour"), "blue")
+
+    def test_a_repack_leaves_another_file_of_that_name_alone(self):
+        member = self.single()
+        snapshot = self.save(member)
+        self.shell(f"mv s.db {DB}")
+        repack(member)
+        self.assertEqual(self.read(DB), snapshot)
+
+    def test_a_start_completes_a_repack_that_crashed_between_the_names(self):
+        member = self.stopped()
+        crashing = self.preloading("crash_before_rename.c")
+        for target in ("table.db", "snap/db"):
+            with self.subTest(target):
+                member.environment = {**crashing, "CRASH_BEFORE": target}
+                member.start()
+                with contextlib.suppress(OSError, http.client.HTTPException):
+                    repack(member)
+                self.assertEqual(member.process.wait(WAIT_SECONDS), 9)
+                self.assertEqual(os.path.samefile(self.path(DB), member.backend),
+                                 target == "table.db")
+                member.environment = {}
+                self.assertEqual(member.start().get("colour"), "blue")
+                member.stop()
+                self.assert_link()
+                self.assertEqual(self.kept(), [])
+                self.assertNotIn("member/snap/db", member.log())
+
+    def test_the_live_file_may_be_copied_into_a_backup_of_the_directory(self):
+        member = self.stopped()
         self.ctl("--v2", "backup", "--data-dir=a", "--backup-dir=stopped")
-        for name in ("a", "running", "stopped"):
-            self.assert_link(name)
+        member.start().put("colour", "green")
+        self.ctl("--v2", "backup", "--data-dir=a", "--backup-dir=running")
+        self.shell(f"cp {DB} running/member/snap/db")
+        member.put("colour", "red")
+        member.stop()
+        self.shell(f"cp {DB} stopped/member/snap/")
+        later = self.read(DB)
+        for name, colour, kept in (("running", "green", []), ("stopped", "blue", [later])):
+            with self.subTest(name):
+                self.shell(f"rm -r a; mv {name} a")
+                self.assertEqual(member.start("--force-new-cluster").get("colour"), colour)
+                member.stop()
+                self.assert_link()
+                self.assertEqual(self.kept(), kept)
+
+    @needs_etcd
+    def test_etcd_stays_out_of_a_backup_of_the_directory(self):
+        member = self.stopped()
+        self.ctl("--v2", "backup", "--data-dir=a", "--backup-dir=copy")
+        self.shell("rm -r a; mv copy a")
+        member.use(ETCD)
+        member.spawn()
+        self.assertNotEqual(member.process.wait(WAIT_SECONDS), 0)
+        self.assertFalse(os.path.exists(self.path(DB)))
+        member.use(self.program)
+        self.assertEqual(member.start().get("colour"), "blue")
+        self.assert_link()
+
+    def test_commands_use_the_name_that_has_the_data(self):
+        member = self.single()
+        member.put("colour", "blue")
+        member.kill()  # the write is only in table.db-wal or the WAL
+        self.shell("mv a original")
+        for name in ("empty link", "empty backend"):
+            with self.subTest(name):
+                self.shell(f"rm -rf a copy; {COPIES[name]}")
+                self.ctl("--v2", "backup", "--data-dir=a", "--backup-dir=copy")
+                for source in ("a", DB, TABLE, "copy"):
+                    self.assertEqual(self.ctl("snapshot", "get", source, "colour"),
+                                     b"colour\nblue\n")
+                self.ctl("defrag", "--data-dir=a")
+                self.assertEqual(member.start().get("colour"), "blue")
+                member.stop()
+
+    def test_sqlite3_on_that_name_does_not_harm_the_member(self):
+        member = self.stopped().start()
+        read = f"sqlite3 {DB} 'SELECT count(*) FROM revisions' >/dev/null"
+        member.put("colour", "green")
+        self.shell(read)
+        # Without the server's lock, this shell would delete table.db-wal when it exits.
+        member.sqlite("SELECT count(*) FROM revisions")
+        self.assertTrue(os.path.exists(member.backend + "-wal"))
+        self.assertTrue(os.path.exists(self.path(DB + "-wal")))
+        repack(member)
+        self.assert_link()
+        member.put("colour", "red")
+        self.shell(read)
+        member.kill()
+        self.shell(read)
+        self.shell(f"sqlite3 -readonly {DB} 'SELECT count(*) FROM revisions' >/dev/null")
+        self.assertEqual(member.start().get("colour"), "red")
+        self.assert_link()
+        self.assertEqual(self.kept(), [])
+
+    def test_a_server_that_has_just_made_the_link_keeps_its_locks(self):
+        member = self.single()
+        self.assert_link()
+        member.sqlite("SELECT count(*) FROM revisions")
+        self.assertTrue(os.path.exists(member.backend + "-wal"))
+
+    def test_no_command_replaces_a_file_of_a_member(self):
+        member = self.single()
+        member.put("colour", "blue")
+        at = f"--endpoints={member.url}"
+        self.shell(f"ln -s {DB} pointer; ln -s a/member/snap folder")
+        for target in (DB, TABLE, TABLE + "-wal", "a/member/wal/00000001.wal", "pointer",
+                       "folder/db"):
+            for words in (("snapshot", "save"), ("export", "--format=json", ""),
+                          ("status", "--report")):
+                with self.subTest(target=target, words=words):
+                    done = self.run_ctl(at, *words, target)
+                    self.assertNotEqual(done.returncode, 0)
+                    self.assertIn(b"belongs to a member's data directory", done.stderr)
+        # These only look alike.
+        self.shell("mkdir -p new/member/snap")
+        for target in ("new/member/snap/db", "table.db", "table.db", "a/member/snap/s.db"):
+            self.save(member, target)
+        member.stop()
+        self.assertIn("data directory", self.refused(at, "snapshot", "save", DB))
+        self.assertEqual(member.start().get("colour"), "blue")
 
     def test_a_copy_is_readable_and_starts_and_gets_its_link_back(self):
         member = self.stopped()
@@ -81,7 +249,7 @@ class DbLinkTest(SnapshotCase):
     def test_a_copy_rolls_back_to_etcd_and_its_takeover_has_the_link(self):
         member = self.stopped()
         self.shell("mv a original")
-        for name in ("followed", "dropped", "absolute"):
+        for name in ("two files", "empty link", "empty backend", "dropped", "absolute"):
             with self.subTest(name):
                 member.kill()
                 self.shell(f"rm -rf a; {COPIES[name]}")
@@ -90,17 +258,41 @@ class DbLinkTest(SnapshotCase):
                 self.assertEqual(member.start().get("colour"), "blue")
                 self.assert_link()
 
-    def test_a_backend_of_another_moment_is_kept_and_reported(self):
+    def two_moments(self):
+        """Returns a stopped member, and its backend before and after its last write."""
         member = self.stopped()
         earlier = self.read(DB)
         member.start().put("colour", "green")
         member.stop()
+        later = self.read(DB)
         os.remove(self.path(DB))
+        return member, earlier, later
+
+    def test_an_outdated_copy_of_the_backend_is_reported_and_not_kept(self):
+        member, earlier, _ = self.two_moments()
         self.write(DB, earlier)
+        self.assertEqual(member.start().get("colour"), "green")
+        member.await_line("member/snap/db is an outdated copy of table.db")
+        self.assert_link()
+        self.assertEqual(self.kept(), [])
+
+    def test_an_outdated_copy_is_kept_if_the_backend_is_corrupt(self):
+        member, earlier, later = self.two_moments()
+        self.write(DB, earlier)
+        self.write(TABLE, later.replace(b"green", b"greed"))
+        member.spawn()
+        member.await_line("member/snap/db differs from table.db")
+        self.assertEqual(self.kept(), [earlier])
+
+    def test_a_backend_of_another_cluster_is_kept_and_reported(self):
+        self.single(name="other").stop()
+        member, _, _ = self.two_moments()
+        foreign = self.read("other/member/table.db")
+        self.write(DB, foreign)
         self.assertEqual(member.start().get("colour"), "green")
         member.await_line("member/snap/db differs from table.db")
         self.assert_link()
-        self.assertEqual(self.kept(), [earlier])
+        self.assertEqual(self.kept(), [foreign])
 
     @needs_etcd
     def test_etcd_stays_out_after_a_failed_first_start(self):
@@ -114,8 +306,7 @@ class DbLinkTest(SnapshotCase):
     def test_etcd_stays_out_after_a_crash_in_the_first_start(self):
         member = self.member("a")
         member.forms([member])
-        member.environment = preloading(
-            build_library(Path(__file__).with_name("crash_after_link.c"), self.directory))
+        member.environment = self.preloading("crash_after_link.c")
         self.refusal(member)
         member.environment = {}
         self.check_etcd_stays_out(member)
@@ -131,7 +322,7 @@ class DbLinkTest(SnapshotCase):
         etcd.kill()
         self.assertFalse(os.path.exists(member.backend))
         member.start()
-        self.assertEqual(os.listdir(self.path("a/member/snap")), ["db"])
+        self.assert_link()
 
     def test_a_link_in_the_other_direction_does_not_cost_the_backend(self):
         member = self.stopped()
@@ -141,8 +332,7 @@ class DbLinkTest(SnapshotCase):
     def test_a_file_system_without_links_gets_the_guard_file(self):
         member = self.member("a", f"--wal-dir={self.path('wal')}")
         member.forms([member])
-        member.environment = preloading(
-            build_library(Path(__file__).with_name("no_links.c"), self.directory))
+        member.environment = self.preloading("no_links.c")
         self.save(member.start())
         self.run_ctl("snapshot", "restore", "s.db", "--data-dir=b", status=0,
                      variables=member.environment)
@@ -151,6 +341,19 @@ class DbLinkTest(SnapshotCase):
         member.start()
         for guard in ("first", "a/member/snap", "b/member/snap"):
             self.assertIn(b"keeps etcd from starting", self.read(guard))
+
+    def test_the_link_is_symbolic_while_no_hard_link_can_be_made(self):
+        member = self.stopped()
+        member.environment = self.preloading("no_links.c", "-DHAS_SYMBOLIC_LINKS")
+        repack(member.start())
+        self.assertEqual(os.readlink(self.path(DB)), "../table.db")
+        member.stop()
+        self.assertEqual(member.start().get("colour"), "blue")
+        member.await_line("member/snap/db is not a hard link")
+        member.stop()
+        member.environment = {}
+        member.start()
+        self.assert_link()
 
     def test_root_leaves_a_new_link_to_the_service(self):
         if os.geteuid() != 0:

@@ -155,6 +155,10 @@ int renameat2(int from_dir, const char* from, int to_dir, const char* to,
   return original<int(int, const char*, int, const char*, unsigned int)>("renameat2")(
       from_dir, from, to_dir, to, flags);
 }
+int linkat(int from_dir, const char* from, int to_dir, const char* to, int flags) noexcept {
+  return original<int(int, const char*, int, const char*, int)>("linkat")(from_dir, from, to_dir,
+                                                                          to, flags);
+}
 int unlink(const char* path) noexcept {
   return original<int(const char*)>("unlink")(path);
 }

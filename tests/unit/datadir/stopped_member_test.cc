@@ -112,6 +112,7 @@ TEST_CASE_FIXTURE(StoppedMember, "no command takes a wrong path for an empty or 
   CHECK(why_no_rollback(apart) == Contains{"contains no WAL"});
   CHECK(why(copy_running(apart, {scratch.path(), {}})) == Contains{"contains no WAL"});
   fs::rename(place.wal, apart.wal);
+  fs::remove(place.etcd_backend);
   fs::remove(place.backend);  // as if its disk were not mounted
   CHECK(why(export_lone_backend()) == Contains{"no such file or directory"});
   const Status started = start_in(apart);

@@ -44,6 +44,9 @@ void check_new_state(Directory& directory) {
   CHECK(data.raft.entries.size() == 1);
   CHECK(keys_of(data) == std::vector<std::string>{"a", "a", "a", "b", "b"});
   CHECK_FALSE(fs::exists(directory.place.received));
+  CHECK(fs::hard_link_count(directory.place.backend) == 2);
+  CHECK(fs::equivalent(directory.place.etcd_backend, directory.place.backend));
+  CHECK_FALSE(fs::exists(directory.place.member / "kept-etcd-1"));
 }
 
 }  // namespace

@@ -32,6 +32,7 @@ class _InCluster(Scenario):
         self.member.launch()
         wait_for("the member votes and is healthy", self._is_back, SLOW_SECONDS, pause=0.3)
         self.ledger.check(self.member)
+        self.member.check_link()
         revision = ask_patiently(self.member, "kv/put", _ANY_PUT)["header"]["revision"]
         self.ledger.check(self.others[0])  # it has that revision afterwards
         hashes = [ask_patiently(each, "maintenance/hashkv", {"revision": revision})

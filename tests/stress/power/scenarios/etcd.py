@@ -36,7 +36,7 @@ class Takeover(Scenario):
         if self._wal_flags is not None:
             self.member.run()
             self.ledger.check(self.member)
-            self.machine.run("test /data/m/member/snap/db -ef /data/m/member/table.db")
+            self.member.check_link()
 
     def prepare(self) -> None:
         if self.member.process and self.member.process.poll() is None:

@@ -30,6 +30,7 @@ class Restore(Scenario):
             self.work()
         self.member.run()
         self.ledger.check(self.member)
+        self.member.check_link()
 
     def prepare(self) -> None:
         if self._command:

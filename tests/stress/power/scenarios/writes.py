@@ -18,6 +18,7 @@ class Writes(Scenario):
     def recover(self) -> None:
         self.member.run()
         self.ledger.check(self.member)
+        self.member.check_link()
 
     def prepare(self) -> None:
         self.ledger.write(self.member, 6)

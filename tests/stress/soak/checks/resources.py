@@ -18,15 +18,16 @@ Usage = dict[str, int]
 
 
 def _usage(machine: Machine, life: Life) -> Usage:
-    sizes = []
+    sizes = {}  # by inode, so that a hard link counts once
     for folder, _, names in os.walk(machine.directory):
         for name in names:
             with contextlib.suppress(FileNotFoundError):
-                sizes.append(os.lstat(os.path.join(folder, name)).st_blocks * 512)
+                file = os.lstat(os.path.join(folder, name))
+                sizes[file.st_ino] = file.st_blocks * 512
     return {"MB of memory": machine.memory() >> 20,
             "descriptors": len(os.listdir(f"/proc/{life.process.pid}/fd")),
             "threads": len(os.listdir(f"/proc/{life.process.pid}/task")),
-            "files": len(sizes), "MB of files": sum(sizes) >> 20}
+            "files": len(sizes), "MB of files": sum(sizes.values()) >> 20}
 
 
 class ResourceCheck:

@@ -463,7 +463,10 @@ TEST_CASE_FIXTURE(CraftedMember, "a rollback keeps unapplied entries if that etc
 TEST_CASE_FIXTURE(CraftedMember, "a rollback sets aside what a failed start of etcd has left") {
   (void)take_over();
   fs::remove(place.etcd_backend);
-  write_file(place.etcd_backend, "");
+  auto unused = database;
+  unused.rows.clear();
+  unused.buckets = {{"key", {}}, {"meta", {}}};
+  write_file(place.etcd_backend, unused.image());
   REQUIRE(roll_back().has_value());
   CHECK(fs::exists(place.member / "kept-etcd-2/snap/db"));
   check_starts_with_all_data();

@@ -52,8 +52,9 @@ bool escapes(Fault fault, std::uint64_t nth, Mover move, const Layout& place) {
 
 // The two conditions under which etcd ends at once; the process tests run it.
 bool is_etcd_locked_out(const Layout& place) {
+  std::error_code ignored;
   return fs::exists(place.root / "proxy") ||
-         (fs::is_symlink(place.etcd_backend) && fs::exists(place.etcd_backend));
+         fs::equivalent(place.etcd_backend, place.backend, ignored);
 }
 
 bool has_all(const fs::path& dir, const Files& expected) {
@@ -84,6 +85,7 @@ Summary summary_of(const Layout& place) {
     CHECK_MESSAGE(entry.path().extension() != ".part", entry.path().string());
   }
   CHECK_FALSE(is_switching(place));
+  CHECK(fs::hard_link_count(place.backend) == 2);
   return summary;
 }
 

@@ -128,7 +128,9 @@ bool has_link(const Layout& layout) {
 bool has_backend_copy(const Layout& layout) {
   std::error_code ignored;
   if (!fs::exists(layout.backend, ignored)) {
-    return name_with_data(layout.backend) != layout.backend && has_log(layout);
+    const bool has_run = has_log(layout) || fs::exists(layout.cluster_name, ignored) ||
+                         fs::exists(layout.member / "reserve", ignored);
+    return has_run && name_with_data(layout.backend) != layout.backend;
   }
   return is_sqlite_database(layout.etcd_backend) || stands_for_backend(layout.etcd_backend);
 }
@@ -183,6 +185,9 @@ Status claim_backend(const Layout& layout) {
                      "that its disk is mounted. To use that file alone, run `quoratectl snapshot "
                      "restore --skip-hash-check` on it. To start without its data, move it away"};
   }
+  // An operator has deleted table.db and the WAL to wipe the member. The start moves the link
+  // aside.
+  if (own_type_of(layout.backend) == fs::file_type::not_found && !has_log(layout)) return {};
   PosixDisk disk;
   const Status moved = rename_durably(disk, layout.etcd_backend, layout.backend);
   if (moved) (void)backend::make_hard_link(layout.backend);

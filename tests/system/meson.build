@@ -187,7 +187,7 @@ process_tests = {
   'migration/certificates' : {
     'name' : 'migration_certificates', 'args' : with_ctl, 'timeout' : 300,
   },
-  'migration/db_link' : {'args' : with_ctl, 'timeout' : 300},
+  'migration/db_link' : {'args' : with_ctl, 'timeout' : 600},
   'migration/entries' : {'args' : with_ctl, 'timeout' : 300},
   'migration/in_place' : {'args' : with_ctl, 'timeout' : 600},
   'migration/journey' : {'args' : with_ctl, 'timeout' : 900},

@@ -193,7 +193,9 @@ Status take_over(const Layout& place, const Clock& clock, const Log& log, Start 
   if (const Status finished = finish_switch(place); !finished) return finished;
   const bool was_lost = name_with_data(place.backend) != place.backend;
   if (const Status own = claim_backend(place); !own) return own;
-  if (was_lost) log.warn("table.db was empty or missing; using the data in member/snap/db");
+  if (was_lost && name_with_data(place.backend) == place.backend) {
+    log.warn("table.db was empty or missing; using the data in member/snap/db");
+  }
   if (has_etcd_data(place)) {
     const auto lock = EtcdLock::take(place);
     Status done = lock ? check_only_etcds(place) : Status{lock.error()};

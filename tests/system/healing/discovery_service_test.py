@@ -126,8 +126,7 @@ class BothProtocols:
         first.put("key", "value")
         first.kill()
         second.kill()  # nobody can tell the first member that it has run
-        for name in ("wal", "snap"):
-            shutil.rmtree(os.path.join(first.directory, "member", name))
+        shutil.rmtree(os.path.join(first.directory, "member", "wal"))
         for ending in ("", "-wal", "-shm"):
             with contextlib.suppress(FileNotFoundError):
                 os.remove(first.backend + ending)

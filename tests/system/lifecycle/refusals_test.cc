@@ -277,8 +277,12 @@ TEST_CASE("the server refuses a table that is missing, or older than its log") {
     }
   }
   for (const char* suffix : {"", "-wal", "-shm"}) fs::remove(backend.string() + suffix);
+  fs::remove(data / "member" / "snap" / "db");        // the backend's other name
+  check_says(refusal({data}), "begins after entry");  // it has renewed the guard against etcd
   check_says(untouched_refusal({data}, data), "begins after entry");
   fs::copy_file(dir.path() / "old.db", backend);
+  fs::remove(data / "member" / "snap" / "db");
+  fs::create_hard_link(backend, data / "member" / "snap" / "db");
   check_says(untouched_refusal({data}, data), "begins after entry");
 }
 

@@ -240,7 +240,8 @@ class DbLinkTest(SnapshotCase):
             with self.subTest(name):
                 member.kill()
                 self.shell(f"rm -rf a; {line}")
-                for source in ("a", DB):
+                # Without table.db, that path counts as a lone file, and needs --skip-hash-check.
+                for source in ("a", DB) if os.path.exists(member.backend) else ("a",):
                     self.assertEqual(self.ctl("snapshot", "status", source), status)
                 self.assertEqual(member.start().get("colour"), "blue")
                 self.assert_link()
@@ -423,6 +424,15 @@ class DbLinkTest(SnapshotCase):
         self.shell("mv a/member/snap out")
         self.assertEqual(self.read("out/db"), snapshot)
         self.assertEqual(member.start().get("colour"), "green")
+
+    def test_a_member_without_its_backend_and_wal_starts_anew_and_keeps_that_file(self):
+        member = self.stopped()
+        content = self.read(DB)
+        self.shell(f"rm -r {TABLE} a/member/wal")
+        self.assertIsNone(member.start().get("colour"))
+        member.await_line("member/snap/db differs from table.db")
+        self.assert_link()
+        self.assertEqual(self.kept(), [content])
 
     def test_a_member_does_not_start_empty_if_that_file_is_all_it_has(self):
         member, snapshot = self.killed_after_snapshot()

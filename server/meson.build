@@ -51,6 +51,7 @@ quorate = executable(
   'wiring/snapshots.cc',
   'wiring/state_log.cc',
   'wiring/storage.cc',
+  'wiring/tasks/archive_gate.cc',
   'wiring/tasks/archiver.cc',
   'wiring/tasks/auto_compactor.cc',
   'wiring/tasks/backups.cc',

@@ -24,11 +24,9 @@ Status write_blocks(backup::ArchiveWriter& writer, const Blocks& blocks, bool sy
 
 }  // namespace
 
-Archiver::Archiver(replica::BackendPort& backend, backup::StartId start,
-                   std::size_t unsynced_bytes_max, metrics::Backup& metrics, Executor& executor,
-                   const Clock& clock, Log log)
-    : backend_{backend},
-      start_{start},
+Archiver::Archiver(backup::StartId start, std::size_t unsynced_bytes_max, metrics::Backup& metrics,
+                   Executor& executor, const Clock& clock, Log log)
+    : start_{start},
       unsynced_bytes_max_{unsynced_bytes_max},
       metrics_{metrics},
       executor_{executor},
@@ -123,36 +121,9 @@ void Archiver::tick(const std::optional<backup::Point>& settled) {
   send();
 }
 
-void Archiver::write(replica::BackendBatch batch,
-                     Callback<void(const replica::BackendWritten&)> written) {
+void Archiver::write(const replica::BackendBatch& batch) {
   if (batch.after < batch.applied) add(batch);
-  hold([this, batch = std::move(batch), written = std::move(written)]() mutable {
-    backend_.write(std::move(batch), std::move(written));
-  });
   if (!is_failing_) send();
-}
-
-void Archiver::drop(mvcc::RowSet rows, Callback<void(const replica::BackendWritten&)> done) {
-  hold([this, rows = std::move(rows), done = std::move(done)]() mutable {
-    backend_.drop(std::move(rows), std::move(done));
-  });
-}
-
-void Archiver::read(std::vector<RowNumber> rows, RowsRead done) {
-  backend_.read(std::move(rows), std::move(done));
-}
-
-void Archiver::read_resident(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
-                             std::size_t bytes_max) {
-  backend_.read_resident(numbers, rows, bytes_max);
-}
-
-void Archiver::scan(const replica::HistoryPart& part, RowsRead done) {
-  backend_.scan(part, std::move(done));
-}
-
-void Archiver::locate(Revision main, Callback<void(Result<RowNumber>)> done) {
-  backend_.locate(main, std::move(done));
 }
 
 void Archiver::add(const replica::BackendBatch& batch) {
@@ -169,7 +140,7 @@ void Archiver::add(const replica::BackendBatch& batch) {
   ++added_;
 }
 
-void Archiver::hold(Callback<void()> call) {
+void Archiver::when_written(Callback<void()> call) {
   held_.push_back({added_, clock_.now(), std::move(call)});
   release();
 }

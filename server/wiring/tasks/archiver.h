@@ -1,9 +1,4 @@
-// Writes every batch of applied changes to the archive of --backup-continuous.
-//
-// The archiver stands between the replica and the backend, and passes a batch on only after the
-// archive's file has it. So the backend of a killed member is never ahead of its archive. The
-// member applies the rest of the WAL again, and leaves no gap. Clients wait for neither the archive
-// nor the backend.
+// Writes every batch of applied changes to one archive of --backup-continuous (archive_gate.h).
 //
 // If the archive's disk fails or stalls, the backend goes ahead. The changes then wait in memory up
 // to a limit, and beyond the limit the archive gets a gap.
@@ -23,12 +18,12 @@
 namespace quorate {
 
 // Thread: main. A worker thread does all file access.
-class Archiver final : public replica::BackendPort {
+class Archiver {
  public:
   // The referenced arguments must outlive this archiver.
-  Archiver(replica::BackendPort& backend, backup::StartId start, std::size_t unsynced_bytes_max,
-           metrics::Backup& metrics, Executor& executor, const Clock& clock, Log log);
-  ~Archiver() override;  // writes and syncs the blocks that wait
+  Archiver(backup::StartId start, std::size_t unsynced_bytes_max, metrics::Backup& metrics,
+           Executor& executor, const Clock& clock, Log log);
+  ~Archiver();  // writes and syncs the blocks that wait
 
   // Batches wait in memory until this call. Requires: neither is_open() nor is_busy().
   void begin(std::unique_ptr<backup::ArchiveWriter> writer);
@@ -58,20 +53,10 @@ class Archiver final : public replica::BackendPort {
   // nothing newer. An empty block records such a time, to show how long the last state lasted.
   void tick(const std::optional<backup::Point>& settled);
 
-  void write(replica::BackendBatch batch,
-             Callback<void(const replica::BackendWritten&)> written) override;
-  void drop(mvcc::RowSet rows, Callback<void(const replica::BackendWritten&)> done) override;
-  void read(std::vector<RowNumber> rows, RowsRead done) override;
-  void read_and_use(std::vector<RowNumber> rows, UseRows use,
-                    Callback<void(Status)> done) override {
-    backend_.read_and_use(std::move(rows), std::move(use), std::move(done));
-  }
-  void read_resident(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,
-                     std::size_t bytes_max) override;
-  void scan(const replica::HistoryPart& part, RowsRead done) override;
-  void locate(Revision main, Callback<void(Result<RowNumber>)> done) override;
-  void sum_rows(Revision at, RowsSummed done) override { backend_.sum_rows(at, std::move(done)); }
-  void verify(Verified done) override { backend_.verify(std::move(done)); }
+  void write(const replica::BackendBatch& batch);
+  // Calls back once the file has all batches so far, or the backend must not wait for it any more.
+  // The calls keep their order.
+  void when_written(Callback<void()> call);
 
  private:
   struct Unsynced {
@@ -86,7 +71,6 @@ class Archiver final : public replica::BackendPort {
   };
 
   void add(const replica::BackendBatch& batch);
-  void hold(Callback<void()> call);
   void release();
   void send();
   void sent(const Status& status, std::size_t count, bool is_synced,
@@ -95,7 +79,6 @@ class Archiver final : public replica::BackendPort {
   void failed(const Error& error);
   void synced(const std::optional<backup::ArchiveRun>& run);
 
-  replica::BackendPort& backend_;
   backup::StartId start_;
   std::size_t unsynced_bytes_max_;
   metrics::Backup& metrics_;

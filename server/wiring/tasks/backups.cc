@@ -79,14 +79,10 @@ backup::UploadSettings upload_settings(const config::Config& config,
           is_forced};
 }
 
-std::optional<backup::Point> settled_state(replica::Replica& replica) {
-  const replica::RaftStatus status = replica.raft_status();
+bool is_applying_nothing(replica::Replica& replica) {
   const Index applied = replica.applied();
-  if (status.leader == MemberId{} || applied < replica.node().commit_index() ||
-      replica.state().batch().after != applied || replica.is_installing_snapshot()) {
-    return std::nullopt;
-  }
-  return backup::Point{applied, replica.store().revision(), {}};
+  return replica.raft_status().leader != MemberId{} && applied >= replica.node().commit_index() &&
+         replica.state().batch().after == applied && !replica.is_installing_snapshot();
 }
 
 }  // namespace
@@ -97,6 +93,7 @@ Backups::Backups(const config::Config& config, const datadir::DataDir& data, pee
       backend_path_{data_layout(config.member).backend.string()},
       history_{history_settings(config, data)},
       backend_{*data.backend},
+      gate_{backend_, data.state.applied},
       metrics_{metrics},
       executor_{executor},
       clock_{clock},
@@ -123,15 +120,16 @@ Backups::Backups(const config::Config& config, const datadir::DataDir& data, pee
     if (!config_.is_continuous) metrics_.bucket_interval.set(interval_seconds);
     uploader_.emplace(config_,
                       upload_settings(config, spool, backend_path_, history_.origin, is_forced),
-                      history_.last_index, backend_, peers, metrics_, executor_, clock_, log_);
+                      history_.last_index, gate_, peers, metrics_, executor_, clock_, log_);
   } else if (const Status noted = backup::note_spool_start(spool, history_.start()); !noted) {
     log_.warn("failed to record this start for the backups", {{"error", noted.error().message}});
   }
   if (config_.dir.empty()) return;
   metrics_.interval.set(interval_seconds);
   if (config_.is_continuous) {
-    archiver_.emplace(behind_archiver(), history_.origin.start, config_.unsynced_bytes_max,
-                      metrics_, executor_, clock_, log_);
+    archiver_.emplace(history_.origin.start, config_.unsynced_bytes_max, metrics_, executor_,
+                      clock_, log_);
+    gate_.add(*archiver_);
   }
   thread_.emplace("backup");
   open();
@@ -194,6 +192,14 @@ void Backups::opened(Result<backup::OpenHistory> history) {
   archiver_->begin(std::move(history->archive));
 }
 
+// An archiver takes a settled state beyond its last batch for a gap. So the gate must have seen all
+// batches, and the replica holds some back while its disk is short of space.
+std::optional<backup::Point> Backups::settled_state(replica::Replica& replica) const {
+  const Index applied = replica.applied();
+  if (!is_applying_nothing(replica) || gate_.last_index() != applied) return std::nullopt;
+  return backup::Point{applied, replica.store().revision(), {}};
+}
+
 // A follower may lag without knowing it: after a pause, or while it waits for a snapshot. Only a
 // linearizable read shows that its state is the cluster's.
 void Backups::archive_idle_time(replica::Replica& replica) {
@@ -208,6 +214,10 @@ void Backups::archive_idle_time(replica::Replica& replica) {
 }
 
 void Backups::tick(replica::Replica& replica) {
+  // No batch leads to the state of a received snapshot. An empty one tells the gate of that state.
+  if (gate_.has_archivers() && is_applying_nothing(replica) && !settled_state(replica)) {
+    replica.when_written([] {});
+  }
   if (archiver_) {
     archiver_->tick(settled_state(replica));
     archive_idle_time(replica);
@@ -275,7 +285,9 @@ void Backups::note_corruption() {
 }
 
 void Backups::finish(replica::Replica& replica) {
-  if (archiver_) replica.when_written([] {});
+  if (gate_.has_archivers()) replica.when_written([] {});
+  // Begin the last sync now. Otherwise it would wait for the last upload.
+  if (archiver_) archiver_->tick(std::nullopt);
   if (uploader_) uploader_->begin_stop(replica);
 }
 

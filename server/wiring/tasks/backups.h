@@ -13,7 +13,7 @@
 #include "server/config/config.h"
 #include "server/datadir/open/data_dir.h"
 #include "server/metrics/storage_metrics.h"
-#include "server/wiring/tasks/archiver.h"
+#include "server/wiring/tasks/archive_gate.h"
 #include "server/wiring/tasks/uploader.h"
 
 namespace quorate {
@@ -32,9 +32,7 @@ class Backups {
   ~Backups();  // gives up a snapshot that is under way
 
   // The port to which the replica must write.
-  [[nodiscard]] replica::BackendPort& backend() {
-    return archiver_ ? *archiver_ : behind_archiver();
-  }
+  [[nodiscard]] replica::BackendPort& backend() { return gate_.has_archivers() ? gate_ : backend_; }
 
   void tick(replica::Replica& replica);  // about every second
   // Ends the snapshots. They would copy the corruption, and push the intact ones out of
@@ -56,9 +54,7 @@ class Backups {
   [[nodiscard]] const Uploader* uploader() const { return uploader_ ? &*uploader_ : nullptr; }
 
  private:
-  [[nodiscard]] replica::BackendPort& behind_archiver() {
-    return uploader_ ? uploader_->backend() : backend_;
-  }
+  [[nodiscard]] std::optional<backup::Point> settled_state(replica::Replica& replica) const;
   void archive_idle_time(replica::Replica& replica);
   void open();
   void opened(Result<backup::OpenHistory> history);
@@ -72,6 +68,7 @@ class Backups {
   std::string backend_path_;
   backup::HistorySettings history_;
   replica::BackendPort& backend_;
+  ArchiveGate gate_;
   metrics::Backup& metrics_;
   Executor& executor_;
   const Clock& clock_;
@@ -79,7 +76,7 @@ class Backups {
 
   std::unique_ptr<DiskLock> lock_;
   std::optional<backup::BackupFolder> folder_;  // nothing: not open
-  std::optional<Uploader> uploader_;            // the archiver writes to it until its end
+  std::optional<Uploader> uploader_;
   std::optional<Archiver> archiver_;
   Clock::Steady due_;       // of the next scheduled snapshot
   Clock::Steady retry_at_;  // after a failure, the earliest time for the next attempt

@@ -37,12 +37,12 @@ backup::BucketFolder bucket_of(const config::BackupConfig& config, int attempt_c
 
 // Changes and listings get few attempts, because another member may have a better route.
 Uploader::Uploader(const config::BackupConfig& config, backup::UploadSettings settings,
-                   Index last_index, replica::BackendPort& backend, peer::Transport& peers,
+                   Index last_index, ArchiveGate& gate, peer::Transport& peers,
                    metrics::Backup& metrics, Executor& executor, const Clock& clock, Log log)
     : config_{config},
       settings_{std::move(settings)},
       start_{settings_.origin.start, last_index},
-      backend_{backend},
+      gate_{gate},
       peers_{peers},
       metrics_{metrics},
       executor_{executor},
@@ -65,8 +65,9 @@ Uploader::Uploader(const config::BackupConfig& config, backup::UploadSettings se
       .retention = {config_.keep, config_.age_max}};
   const Note saved = or_throw(backup::open_spool(settings_.spool, start_, policy.place));
   if (config_.is_continuous) {
-    archiver_.emplace(backend_, start_.id, config_.unsynced_bytes_max, spool_metrics_, executor_,
-                      clock_, log_);
+    archiver_.emplace(start_.id, config_.unsynced_bytes_max, spool_metrics_, executor_, clock_,
+                      log_);
+    gate.add(*archiver_);
     archiver_->begin(or_throw(backup::open_spool_writer(settings_.spool, config_.spool_bytes)));
   }
   node_.emplace(policy, saved, observe(), log_);
@@ -100,7 +101,7 @@ void Uploader::tick(replica::Replica& replica, const std::optional<backup::Point
 void Uploader::begin_stop(replica::Replica& replica) {
   replica_ = &replica;
   stop_deadline_ = clock_.now() + kLastUploadMax;
-  if (archiver_) replica.when_written([this] { has_last_batch_ = true; });
+  stop_index_ = replica.applied();
 }
 
 bool Uploader::continue_stop() {
@@ -110,7 +111,7 @@ bool Uploader::continue_stop() {
     log_.warn("the last upload has timed out; the bucket may lack the newest changes");
     return false;
   }
-  if (has_last_batch_ && !node_->state().is_stopping) {
+  if (gate_.last_index() >= stop_index_ && !node_->state().is_stopping) {
     archiver_->tick(std::nullopt);  // syncs the spool
     if (archiver_->is_busy() && archiver_->write_error().empty()) return true;
     step(backup::Stop{});

@@ -1,6 +1,6 @@
 // Sends the backups to the bucket of --backup-url.
 //
-//   replica --> Archiver --> spool --> uploader --> bucket
+//   replica --> ArchiveGate --> Archiver --> spool --> uploader --> bucket
 //
 // Every member fills its spool. backup::UploadNode decides what to do, and this class does it.
 #pragma once
@@ -17,7 +17,7 @@
 #include "server/config/config.h"
 #include "server/metrics/registry.h"
 #include "server/peer/transport.h"
-#include "server/wiring/tasks/archiver.h"
+#include "server/wiring/tasks/archive_gate.h"
 
 namespace quorate {
 
@@ -30,17 +30,15 @@ class Uploader {
  public:
   // The referenced arguments must outlive this object. Throws if the spool cannot be opened.
   Uploader(const config::BackupConfig& config, backup::UploadSettings settings, Index last_index,
-           replica::BackendPort& backend, peer::Transport& peers, metrics::Backup& metrics,
-           Executor& executor, const Clock& clock, Log log);
+           ArchiveGate& gate, peer::Transport& peers, metrics::Backup& metrics, Executor& executor,
+           const Clock& clock, Log log);
   ~Uploader();  // gives up the uploads that are under way, and saves the note
 
-  // The port to which the replica must write.
-  [[nodiscard]] replica::BackendPort& backend() { return archiver_ ? *archiver_ : backend_; }
   // About every second. `settled` is as for Archiver::tick().
   void tick(replica::Replica& replica, const std::optional<backup::Point>& settled);
   void note_corruption() { is_backend_corrupt_ = true; }
-  // Call right before the replica stops. Then continue_stop() uploads the last changes, for a few
-  // seconds at most: call it until it returns false.
+  // Call right before the replica stops, and make it write its last batch. Then continue_stop()
+  // uploads the last changes, for a few seconds at most: call it until it returns false.
   void begin_stop(replica::Replica& replica);
   [[nodiscard]] bool continue_stop();
 
@@ -84,7 +82,7 @@ class Uploader {
   config::BackupConfig config_;
   backup::UploadSettings settings_;
   backup::Start start_;
-  replica::BackendPort& backend_;
+  const ArchiveGate& gate_;
   peer::Transport& peers_;
   metrics::Backup& metrics_;
   Executor& executor_;
@@ -104,8 +102,8 @@ class Uploader {
 
   std::optional<backup::UploadNode> node_;  // set by the constructor
   std::optional<Clock::Steady> stop_deadline_;
-  bool has_last_batch_ = false;  // the archiver has it
-  bool has_given_up_ = false;    // the last upload
+  Index stop_index_;           // of the last entry that the member has applied
+  bool has_given_up_ = false;  // the last upload
   std::optional<Round> round_;
   std::uint64_t round_number_ = 0;
   bool has_checked_skew_ = false;                   // used by the listing thread

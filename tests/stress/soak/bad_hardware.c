@@ -1,6 +1,7 @@
 // For LD_PRELOAD: a wall clock that is wrong, and a disk that is slow or fails.
 //
 // BAD_HARDWARE names a file with the settings below. A change of the file counts at once.
+// BAD_PLACE may name the beginning of some paths, which then are on a second disk.
 // jemalloc reads the clock before dlsym() can work, so those early calls go to the kernel.
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -8,7 +9,9 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -18,10 +21,12 @@
 // The same order as SETTINGS in hardware.py.
 struct Settings {
   int64_t clock_seconds, sync_milliseconds, syncs_fail, writes_fail, reads_fail;
+  int64_t place_milliseconds, place_fails;  // for each write and sync on the second disk
 };
 
 static const struct Settings intact;
 static const volatile struct Settings* settings = &intact;
+static const char* place;
 static typeof(&clock_gettime) real_clock;
 
 __attribute__((constructor)) static void map_settings(void) {
@@ -30,6 +35,7 @@ __attribute__((constructor)) static void map_settings(void) {
   if (map == MAP_FAILED) abort();
   close(file);
   settings = map;
+  place = getenv("BAD_PLACE");
   real_clock = dlsym(RTLD_NEXT, "clock_gettime");
 }
 
@@ -64,7 +70,18 @@ int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,
                                 &shifted);
 }
 
+// Waits for the second disk, if the file is on it. Returns true if that disk fails.
+static int fails_in_place(int file) {
+  if (!place || !(settings->place_milliseconds || settings->place_fails)) return 0;
+  char link[32], path[4096] = "";
+  snprintf(link, sizeof link, "/proc/self/fd/%d", file);
+  if (readlink(link, path, sizeof path - 1) < 0 || strncmp(path, place, strlen(place))) return 0;
+  for (int64_t waited = 0; waited < settings->place_milliseconds; waited += 20) usleep(20000);
+  return settings->place_fails != 0;
+}
+
 static int sync_with(long call, int file) {
+  if (fails_in_place(file)) return errno = ENOSPC, -1;
   for (int64_t waited = 0; waited < settings->sync_milliseconds; waited += 20) usleep(20000);
   if (settings->syncs_fail) return errno = EIO, -1;
   return syscall(call, file);
@@ -79,6 +96,7 @@ int fdatasync(int file) {
 }
 
 ssize_t pwrite64(int file, const void* bytes, size_t size, off64_t offset) {
+  if (fails_in_place(file)) return errno = ENOSPC, -1;
   if (settings->writes_fail) return errno = EIO, -1;
   return syscall(SYS_pwrite64, file, bytes, size, offset);
 }

@@ -5,7 +5,8 @@ import struct
 from pathlib import Path
 
 SOURCE = Path(__file__).with_name("bad_hardware.c")
-SETTINGS = ("clock_seconds", "sync_milliseconds", "syncs_fail", "writes_fail", "reads_fail")
+SETTINGS = ("clock_seconds", "sync_milliseconds", "syncs_fail", "writes_fail", "reads_fail",
+            "place_milliseconds", "place_fails")
 
 
 class Hardware:
@@ -14,6 +15,10 @@ class Hardware:
         path.write_bytes(bytes(8 * len(SETTINGS)))
         self._file = os.open(path, os.O_WRONLY)
         self.environment = {"LD_PRELOAD": str(library), "BAD_HARDWARE": str(path)}
+
+    def give_second_disk(self, place: Path | str) -> None:
+        """To the paths that begin with `place`, from the program's next start on."""
+        self.environment["BAD_PLACE"] = os.path.realpath(place)
 
     def set(self, setting: str, value: int) -> None:
         os.pwrite(self._file, struct.pack("q", value), 8 * SETTINGS.index(setting))

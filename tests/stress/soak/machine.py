@@ -63,6 +63,7 @@ class Machine(cluster_network.Machine):
         self.url = f"https://{self.host}:2379"
         self.use_peer_port(PEER_PORTS[0])
         self.audit_log = Path(self._disk, "audit.jsonl")
+        self.backup_dir = directory / f"{name}.backups"
         self.old_program: str | None = None
         self.etcd_command: list[str] = []  # if it runs etcd: the program, and flags of its own
         self.compaction_flags: tuple[str, ...] = BY_TIME
@@ -81,6 +82,7 @@ class Machine(cluster_network.Machine):
     def command(self) -> list[str]:
         own = self.etcd_command or [
             self.program, f"--audit-log={self.audit_log}", *self.compaction_flags,
+            f"--backup-dir={self.backup_dir}",
             "--read-replica" if self.is_replica else "--bootstrap-expect=3", *self.flags]
         return [*self._inside, *own, f"--name={self.name}", f"--data-dir={self.directory}",
                 f"--listen-client-urls=https://0.0.0.0:2379,http://0.0.0.0:{PLAIN_PORT}",

@@ -4,6 +4,7 @@ request or a response between a client and the real server."""
 import contextlib
 import ctypes
 import itertools
+import json
 import random
 import shutil
 import signal
@@ -18,7 +19,7 @@ from stress.soak import rounds, storm, violation
 from stress.soak.checks import audit, backups, recovery, resources, tolerance
 from stress.soak.clients.balanced import Endpoints
 from stress.soak.clients.connections import Grpc, Http
-from stress.soak.deployment import Deployment, Json
+from stress.soak.deployment import BUCKET, Deployment, Json
 from stress.soak.faults import dropping
 from stress.soak.machine import Machine
 from stress.soak.operations import insist
@@ -234,6 +235,24 @@ def corrupt_backups(deployment: Deployment) -> None:
         for key in deployment.store.keys("backups"):
             deployment.store.ask("PUT", f"/backups/{key}", body=b"corrupt")
     deployment.timeline.repeat(overwrite, 1)
+
+
+@found_by("backups")
+def lost_directory_archive(deployment: Deployment) -> None:
+    def lie(restore: Callable[..., None], promise: str, source: str, *flags: str) -> None:
+        if source != BUCKET:
+            copy = deployment.directory / "only-snapshots"
+            shutil.copytree(source, copy, ignore=shutil.ignore_patterns("archive-*", "*.part"),
+                            dirs_exist_ok=True)
+            source = str(copy)
+        restore(promise, source, *flags)
+    _relay(backups.BackupCheck, "_restore", lie)
+
+
+@found_by("backups")
+def gap_without_cause(deployment: Deployment) -> None:
+    with open(deployment.voters()[0].log_file, "a") as log:
+        log.write(json.dumps({"level": "warn", "msg": backups.GAP}) + "\n")
 
 
 def _change_restores(deployment: Deployment, statement: str) -> None:

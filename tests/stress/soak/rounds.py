@@ -169,5 +169,6 @@ class Rounds:
         await_no_problem("recovery", self._timeline, problem, CATCH_UP_SECONDS)
         check_same_data(self.deployment)
         self._checks.audit.verify()
+        self._backups.verify_archives()
         self.resources.verify()
         self.deployment.proxy.requests.clear()

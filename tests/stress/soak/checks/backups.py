@@ -1,11 +1,16 @@
 """A restore from the bucket has everything that is older than the age which any member reports, and
 its keys are those of the history at its revision. It has v2's keys too, and authentication is
-on. A server starts on it, serves these keys, and takes a write."""
+on. A server starts on it, serves these keys, and takes a write.
+
+The same holds for a member's directory, up to the revision that the member reports as archived.
+Neither archive of a running member gets a gap without a cause."""
 
 import contextlib
 import functools
 import json
+import math
 import random
+import re
 import shutil
 import sqlite3
 import threading
@@ -15,7 +20,8 @@ from typing import NamedTuple
 from stress.soak.checks.history import Version, fingerprint
 from stress.soak.checks.v2 import V2Check
 from stress.soak.clients.connections import TIMEOUT_SECONDS
-from stress.soak.deployment import BUCKET, PASSWORDS, Deployment
+from stress.soak.deployment import BUCKET, PASSWORDS, SLOW_BACKUPS, Deployment
+from stress.soak.machine import Life, Machine
 from stress.soak.violation import Violation, await_no_problem
 from support.clients.grpc_calls import Client, grpc
 from support.server import Server
@@ -26,6 +32,8 @@ ATTEMPTS = 3  # retention may delete an object during a restore
 PAUSE_SECONDS_MAX = 34
 START_SECONDS = 30
 RESTORES = "servers on restored backups"
+GAP = "the archive has a gap; it goes on from the next snapshot"  # of the directory or the spool
+CAUSES_OF_GAPS = ("applying snapshot", "the archive is too far behind")
 
 
 class Restored(NamedTuple):
@@ -49,6 +57,7 @@ class BackupCheck:
         self._target = deployment.directory / "restored"
         self._server = Server(deployment.server, deployment.directory, self._target.name)
         self._lock = threading.Lock()
+        self._log_offsets: dict[Life, int] = {}  # at the last calm
 
     def verify_at_random_moment(self) -> None:
         time.sleep(self._rng.uniform(0, PAUSE_SECONDS_MAX))
@@ -65,11 +74,46 @@ class BackupCheck:
             return
         moment = asked - min(ages.values()) - SLACK_SECONDS
         promised = self._history.floor_at(moment)
-        self._restore(ages)
+        promise = f"the ages {ages} promise revision {promised}"
+        self._restore(promise, BUCKET, f"--identity={self._deployment.identity}",
+                      *self._choice_of_history())
+        self._verify_restore(promise, promised, moment)
+
+    def verify_archives(self) -> None:
+        """For a calm. Restores the directory on the slow disk, or else any other."""
+        members = self._deployment.members()
+        for machine in members:
+            self._verify_gaps(machine)
+        machine = next((each for each in members if each.name == SLOW_BACKUPS), members[0])
+        shown = next((each for each in self._deployment.status()["members"]
+                      if each["name"] == machine.name), {})
+        if not (promised := (shown.get("backup") or {}).get("archived_revision")):
+            return
+        history = re.findall(r'opened the backup directory.*"history":"(\w+)"', machine.log())[-1]
+        promise = f"{machine.name} has archived revision {promised}"
+        with self._lock:
+            self._restore(promise, str(machine.backup_dir), f"--history={history}")
+            self._verify_restore(promise, promised, -math.inf)
+        self._deployment.timeline.count("restores from a directory")
+
+    def _verify_gaps(self, machine: Machine) -> None:
+        """A start may find a gap from the crash before it. So a process that began in a storm is
+        judged from the next calm on."""
+        life = machine.life
+        if not life or life.is_old_release:
+            return
+        with open(machine.log_file, "rb") as file:
+            log = file.read()
+        since = self._log_offsets.get(life, len(log) if life.has_data else life.log_offset)
+        self._log_offsets[life] = len(log)
+        news = log[since:].decode(errors="replace")
+        if GAP in news and not any(cause in news for cause in CAUSES_OF_GAPS):
+            raise Violation("backups", f"an archive of {machine.name} has a gap without a cause")
+
+    def _verify_restore(self, promise: str, promised: int, moment: float) -> None:
         revision, keys, v2_keys, has_auth = restored = self._restored_state()
         if revision < promised:
-            raise Violation("backups", f"the ages {ages} promise revision {promised}, but the "
-                            f"restore has {revision}")
+            raise Violation("backups", f"{promise}, but the restore has {revision}")
         await_no_problem("backups", self._deployment.timeline,
                          lambda: None if self._history.head >= revision else
                          f"the restore has revision {revision}, but the cluster has not", 300)
@@ -103,17 +147,16 @@ class BackupCheck:
             raise Violation("backups", "a server on the restore has other keys than its file")
         return None
 
-    def _restore(self, ages: dict[str, int]) -> None:
+    def _restore(self, promise: str, *source: str) -> None:
         for _ in range(ATTEMPTS):
             shutil.rmtree(self._target, ignore_errors=True)
             done = self._deployment.ctl(
-                "snapshot", "restore", BUCKET, f"--identity={self._deployment.identity}",
-                f"--data-dir={self._target}", f"--name={self._server.name}",
-                *self._server.cluster_flags([self._server]), *self._choice_of_history(),
+                "snapshot", "restore", *source, f"--data-dir={self._target}",
+                f"--name={self._server.name}", *self._server.cluster_flags([self._server]),
                 seconds=120)
             if done.returncode == 0:
                 return
-        raise Violation("backups", f"the ages are {ages}, but the restore fails: {done.stderr}")
+        raise Violation("backups", f"{promise}, but the restore fails: {done.stderr}")
 
     def _choice_of_history(self) -> list[str]:
         """An older release may split the history. An operator then takes the one that reaches

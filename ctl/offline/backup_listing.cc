@@ -151,7 +151,7 @@ Result<Found> read_directory(const std::string& folder) {
   backup::check_files(*catalog);
   Spans spans;
   for (const History& history : catalog->histories) {
-    auto found = backup::spans_of(history);
+    auto found = backup::spans_of(history, SystemClock{}.wall());
     if (!found) return found.error();
     spans.push_back(std::move(*found));
   }

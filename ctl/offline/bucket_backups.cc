@@ -10,6 +10,7 @@
 #include "common/text/typed_time.h"
 #include "ctl/offline/bucket_segments.h"
 #include "server/backup/bucket/bucket_folder.h"
+#include "server/backup/restore/archive_times.h"
 #include "server/backup/restore/archived_changes.h"
 #include "server/backup/restore/rivals.h"
 #include "server/backup/restore/unfinished_copy.h"
@@ -54,7 +55,7 @@ bool is_all_encrypted(const Selection& selection) {
 
 std::vector<backup::Segment> segments_of(const std::vector<Stored>& objects,
                                          std::size_t first_number,
-                                         const std::shared_ptr<BucketSegments>& source) {
+                                         const std::shared_ptr<backup::SegmentSource>& source) {
   std::vector<backup::Segment> segments;
   segments.reserve(objects.size());
   for (const Stored& each : objects) {
@@ -67,6 +68,35 @@ std::vector<backup::Segment> segments_of(const std::vector<Stored>& objects,
   }
   return segments;
 }
+
+// Downloads each object on its own, so that one failure does not stop the others. An old object may
+// need a former key, or have an archive storage class.
+class SingleObjects final : public backup::SegmentSource {
+ public:
+  // The referenced arguments must outlive this source.
+  SingleObjects(const BackupPrefix& prefix, std::string folder, const std::vector<Stored>& objects,
+                const DownloadOptions& options)
+      : prefix_{prefix}, folder_{std::move(folder)}, objects_{objects}, options_{options} {}
+
+  Result<std::string_view> read(std::span<const backup::Segment> upcoming) override {
+    const Stored& object = objects_[upcoming.front().number];
+    const backup::Segment only{.path = {}, .bytes = object.bytes};
+    auto content =
+        current_.emplace(prefix_, folder_, std::vector{object}, options_).read({&only, 1});
+    (void)current_->end_first_pass();
+    return content;
+  }
+  [[nodiscard]] std::string name_of(const backup::Segment& segment) const override {
+    return prefix_.place_of(folder_ + backup::name_of(objects_[segment.number]));
+  }
+
+ private:
+  const BackupPrefix& prefix_;
+  std::string folder_;
+  const std::vector<Stored>& objects_;
+  const DownloadOptions& options_;
+  std::optional<BucketSegments> current_;
+};
 
 Status check_rivals(const std::vector<backup::Segment>& chain,
                     const std::vector<backup::Segment>& rivals, const backup::Wanted& wanted,
@@ -257,7 +287,8 @@ backup::Catalog BucketBackups::catalog() const {
 std::vector<std::vector<backup::Span>> BucketBackups::spans() const {
   std::vector<std::vector<backup::Span>> all;
   all.reserve(histories_.size());
-  for (const History& history : histories_) all.push_back(backup::spans_of(history.listing));
+  for (const History& history : histories_)
+    all.push_back(backup::spans_of(history.listing, SystemClock{}.wall()));
   return all;
 }
 
@@ -379,11 +410,28 @@ Result<BucketBackups::History*> BucketBackups::choose(const std::string& id) {
   }
   std::string text = url + " holds backups of different histories. Choose one with --history:";
   for (const History* each : named) {
-    const auto all = backup::spans_of(each->listing);
+    const auto all = backup::spans_of(each->listing, SystemClock{}.wall());
     text += fmt::format("\n  {}: from {} to {}", backup::describe(origin_of(each->folder)),
                         local_time(all.front().first.time), backup::describe(all.back().last));
   }
   return Error{Code::failed_precondition, text};
+}
+
+// The download reports a history that cannot be chosen.
+backup::TimePlace BucketBackups::place_time(const backup::Wanted& wanted,
+                                            const DownloadOptions& options) {
+  const auto chosen = choose(wanted.history);
+  if (!chosen) return {};
+  const History& history = **chosen;
+  const std::vector<Stored> objects = backup::changes_in_order(history.listing.changes);
+  const auto source =
+      std::make_shared<SingleObjects>(prefix_, backup::name_of(history.folder), objects, options);
+  backup::History named{origin_of(history.folder), {}, segments_of(objects, 0, source)};
+  named.snapshots.reserve(history.listing.snapshots.size());
+  for (const Stored& each : history.listing.snapshots) {
+    named.snapshots.push_back({.path = {}, .point = each.end});
+  }
+  return backup::place_time(named, wanted);
 }
 
 Status BucketBackups::download(const backup::Wanted& wanted, const DownloadOptions& options,
@@ -406,7 +454,7 @@ Result<std::vector<std::string>> BucketBackups::download_spans(
     while (next + 1 != snapshots.end() && is_before(next[1].end)) ++next;
     const Index base = next->end.index;
     const bool is_last = (end.revision && next->end.revision >= *end.revision) ||
-                         (end.time && next->end.time > *end.time);
+                         (end.time && next->end.time > *end.time && base >= end.place.earliest);
     backup::Wanted wanted = is_last ? backup::Wanted{.index = base} : end;
     wanted.base = base;
     const auto read = [&](const backup::Catalog& found) -> Status {

@@ -47,6 +47,10 @@ class BucketBackups {
   // the restore of each history, and returns the first refusal.
   Result<Checked> check(const DownloadOptions& options);
 
+  // The result is for `wanted.place`. Downloads the few objects around the wanted time.
+  [[nodiscard]] backup::TimePlace place_time(const backup::Wanted& wanted,
+                                             const DownloadOptions& options);
+
   // Calls `read` with a catalog that leads to the wanted state. Only reading reveals a corrupt
   // object, so `read` is then called again with a catalog that passes over the object. A copy of
   // the last catalog stays valid as long as the scratch directory.

@@ -7,6 +7,7 @@
 #include "common/text/typed_time.h"
 #include "ctl/offline/bucket_backups.h"
 #include "ctl/shell/io/progress_line.h"
+#include "server/backup/restore/archive_times.h"
 #include "server/backup/restore/restore_point.h"
 
 namespace quorate::ctl::offline {
@@ -35,9 +36,9 @@ Status plan_from_directory(const std::string& folder, const backup::Wanted& want
   return planned ? check_copies_within(state.catalog, wanted, state.plan) : planned;
 }
 
-Status plan_from_bucket(const std::string& url, const backup::Wanted& wanted,
-                        const SourceOptions& options, const std::function<bool()>& is_cancelled,
-                        std::ostream& err, PlannedState& state) {
+Status plan_from_bucket(const std::string& url, backup::Wanted wanted, const SourceOptions& options,
+                        const std::function<bool()>& is_cancelled, std::ostream& err,
+                        PlannedState& state) {
   const auto identities = pack::read_identities(options.identity_files);
   if (!identities) return identities.error();
   auto bucket = BucketBackups::open(url);
@@ -47,9 +48,14 @@ Status plan_from_bucket(const std::string& url, const backup::Wanted& wanted,
   auto scratch = ScratchDirectory::create_in(options.scratch_directory());
   if (!scratch) return scratch.error();
   const ScratchDirectory& kept = state.scratch.emplace(std::move(*scratch));
-  return bucket->download(
-      wanted, {*identities, kept.path(), is_cancelled, err},
-      [&](const backup::Catalog& catalog) { return plan_from(catalog, wanted, state); });
+  const DownloadOptions download{*identities, kept.path(), is_cancelled, err};
+  if (wanted.time) {
+    wanted.place = bucket->place_time(wanted, download);
+    if (wanted.place.is_unknown) return backup::unknown_state(wanted.place, *wanted.time);
+  }
+  return bucket->download(wanted, download, [&](const backup::Catalog& catalog) {
+    return plan_from(catalog, wanted, state);
+  });
 }
 
 // A mistyped path, or a directory that only the server's user may read, is not the flag's fault.
@@ -119,9 +125,10 @@ bool is_bucket(const std::string& folder, const std::string& history) {
   return has_bucket_layout(folder) || is_copy_of_prefix(folder, history);
 }
 
-Result<PlannedState> plan_state(const std::string& folder, const backup::Wanted& wanted,
+Result<PlannedState> plan_state(const std::string& folder, backup::Wanted wanted,
                                 const SourceOptions& options,
                                 const std::function<bool()>& is_cancelled, std::ostream& err) {
+  wanted.now = SystemClock{}.wall();
   PlannedState state;
   const Status planned = is_bucket(folder, wanted.history)
                              ? plan_from_bucket(folder, wanted, options, is_cancelled, err, state)

@@ -48,7 +48,7 @@ struct PlannedState {
 [[nodiscard]] bool is_bucket(const std::string& folder, const std::string& history);
 
 // Calls `is_cancelled` before it creates any file, and whenever the plan's segments are downloaded.
-Result<PlannedState> plan_state(const std::string& folder, const backup::Wanted& wanted,
+Result<PlannedState> plan_state(const std::string& folder, backup::Wanted wanted,
                                 const SourceOptions& options,
                                 const std::function<bool()>& is_cancelled, std::ostream& err);
 

@@ -132,7 +132,10 @@ Status read_beginning(Disk& disk, Segment& segment) {
   if (!*header) return {};
   const auto head = reader.head();
   if (!head) return head.error();
-  if (*head) segment.after = (*head)->after;
+  if (*head) {
+    segment.after = (*head)->after;
+    segment.first_time = (*head)->end.time;
+  }
   segment.whole_since = **header;
   return {};
 }
@@ -168,8 +171,11 @@ class Walk {
       is_over_ = true;
       return {};
     }
-    // The block that ends at a snapshot is older than the snapshot, and adds nothing.
-    if (head.end.index == end_.reached.index && head.end.time < end_.reached.time) return {};
+    // The block that ends at a snapshot is older than the snapshot, and adds nothing. Further on,
+    // an earlier time in a block without entries shows that the clock was set back.
+    const bool is_older = head.end.index == end_.reached.index && head.end.time < end_.reached.time;
+    if (is_older && (!has_taken_ || head.after < head.end.index)) return {};
+    has_taken_ = true;
     end_.gap.reset();
     const auto goes_on = take_(end_.reached, head, payload);
     is_over_ = !goes_on || !*goes_on;
@@ -185,6 +191,7 @@ class Walk {
   Disk& disk_;
   TakeBlock take_;  // the walk ends before walk_archive returns
   WalkEnd end_;
+  bool has_taken_ = false;
   bool is_over_ = false;
 };
 

@@ -37,7 +37,8 @@ struct Segment {
   // Takes the place of `path`, and is shared by all segments of the archive. `bytes` is then the
   // compressed size.
   std::shared_ptr<SegmentSource> source{};
-  Point end{};  // known only with a source
+  Point end{};               // known only with a source
+  Clock::Wall first_time{};  // of the first block; known only without a source
 };
 
 // Nothing unless this is the name of a segment.

@@ -24,6 +24,7 @@ backup_lib = static_library(
   'bucket/upload_state.cc',
   'lineage.cc',
   'open_history.cc',
+  'restore/archive_times.cc',
   'restore/archived_changes.cc',
   'restore/catalog.cc',
   'restore/left_out.cc',

@@ -84,6 +84,8 @@ process_tests = {
   'backup/archive_files' : {'args' : with_ctl, 'timeout' : 180},
   'backup/bucket_access' : {'args' : with_ctl, 'timeout' : 180},
   'backup/bucket_address' : {'args' : with_ctl},
+  'backup/bucket_beside' : {'args' : with_ctl, 'timeout' : 300, 'suite' : ['slow', 'release']},
+  'backup/bucket_clock' : {'args' : with_ctl, 'timeout' : 300, 'suite' : ['slow', 'release']},
   'backup/bucket_commands' : {'args' : with_ctl},
   'backup/bucket_disk' : {'args' : with_ctl, 'timeout' : 180},
   'backup/bucket_loss' : {'args' : with_ctl, 'timeout' : 180},

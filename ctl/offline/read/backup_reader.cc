@@ -16,6 +16,7 @@
 #include "ctl/offline/snapshot_rows.h"
 #include "ctl/offline/wanted_state.h"
 #include "proto/lease.pb.h"
+#include "server/backup/restore/archive_times.h"
 #include "server/backup/restore/archived_changes.h"
 #include "server/datadir/snapshot/read_bucket.h"
 #include "server/datadir/snapshot/unversioned_state.h"
@@ -24,6 +25,14 @@ namespace quorate::ctl::offline {
 namespace {
 
 using std::chrono::system_clock;
+
+// Names the command's own flag for a revision at the end of kRevisionAdvice.
+Error with_flag(Error error, const StateQuery& query) {
+  if (query.revision_flag.empty() || query.revision_flag == "ignore-gap") return error;
+  error.message.resize(error.message.rfind("--"));
+  error.message += "--" + query.revision_flag;
+  return error;
+}
 
 class StateReading {
  public:
@@ -98,6 +107,7 @@ Result<PlannedState> StateReading::plan(const backup::Wanted& wanted) {
       plan_state(options_.argument, wanted, options_.source, scan_.signal_catcher(), scan_.err());
   if (!state) {
     Error error = state.error();
+    if (error.message.ends_with(backup::kRevisionAdvice)) return with_flag(error, query_);
     if (query_.revision_flag == "ignore-gap" || !error.message.ends_with(backup::kIgnoreGapAdvice))
       return error;
     error.message.resize(error.message.size() - backup::kIgnoreGapAdvice.size());
@@ -173,7 +183,8 @@ Status StateReading::read_later_snapshot(const Error& refusal) {
 }
 
 Status StateReading::read_folder() {
-  backup::Wanted wanted{.history = options_.history, .ignores_gap = options_.ignores_gap};
+  backup::Wanted wanted{
+      .history = options_.history, .ignores_gap = options_.ignores_gap, .needs_only_keys = true};
   if (query_.revision > 0) wanted.revision = Revision{query_.revision};
   if (query_.time) want_time(*query_.time, wanted);
   const auto state = plan(wanted);

@@ -16,10 +16,36 @@ std::int64_t second_of(const backup::Point& point) {
   return std::chrono::system_clock::to_time_t(point.time);
 }
 
+backup::Wanted wanted_at(std::int64_t second, const std::string& history) {
+  backup::Wanted wanted{.history = history, .needs_only_keys = true, .now = SystemClock{}.wall()};
+  want_time(std::chrono::system_clock::from_time_t(second), wanted);
+  return wanted;
+}
+
 }  // namespace
 
+HistoryJoiner::HistoryJoiner(Scan& scan, const SpanQuery& query)
+    : scan_{scan}, query_{query}, latest_{backup::horizon_of({.now = SystemClock{}.wall()})} {}
+
 bool HistoryJoiner::is_before(const backup::Point& point) const {
-  return point.revision.value() <= query_.after || second_of(point) < query_.since;
+  if (point.revision.value() <= query_.after) return true;
+  return begin_ && (point.index <= begin_->earliest ||
+                    (second_of(point) < query_.since && point.index <= begin_->first_pass));
+}
+
+bool HistoryJoiner::is_after(Index index, Clock::Wall time) const {
+  return std::chrono::system_clock::to_time_t(time) > query_.until && index >= end_;
+}
+
+void HistoryJoiner::place_times(const std::string& id,
+                                FunctionRef<backup::TimePlace(const backup::Wanted&)> place) {
+  if (query_.since > 0) {
+    const backup::TimePlace found = place(wanted_at(query_.since - 1, id));
+    if (!begin_) begin_ = found;
+    begin_->earliest = std::min(begin_->earliest, found.earliest);
+    begin_->first_pass = std::min(begin_->first_pass, found.first_pass);
+  }
+  if (query_.until != INT64_MAX) end_ = std::max(end_, place(wanted_at(query_.until, id)).latest);
 }
 
 bool HistoryJoiner::is_intact(const backup::SnapshotInfo& snapshot) {
@@ -81,23 +107,23 @@ Status HistoryJoiner::add_base(const backup::SnapshotInfo& snapshot) {
   if (is_before(snapshot.point))
     query_.after = std::max(query_.after, snapshot.point.revision.value());
   reached_ = snapshot.point.index;
-  is_past_time_ = second_of(snapshot.point) > query_.until;
+  is_past_time_ = is_after(snapshot.point.index, snapshot.point.time);
   if (is_past_time_ && known_ == 0) {
     scan_.warn("the backups begin after the requested range, with " +
                backup::describe(snapshot.point));
   }
-  latest_ = std::max(latest_, std::optional{snapshot.point.time});
+  latest_.add(snapshot.point.time, backup::TimeOf::state);
   return add_snapshot(snapshot.path.string());
 }
 
 Result<Index> HistoryJoiner::add_archive(const backup::History& history,
                                          const backup::Point& from) {
   PosixDisk disk;
-  const auto take_block = [&](const backup::Point&, const backup::BlockHead& head,
+  const auto take_block = [&](const backup::Point& before, const backup::BlockHead& head,
                               std::string_view payload) -> Result<bool> {
     const bool is_dated = backup::timing_of(payload) != backup::Timing::late;
     const std::int64_t time = is_dated ? second_of(head.end) : 0;
-    if (time > query_.until) is_past_time_ = true;
+    if (is_dated && is_after(before.index, head.end.time)) is_past_time_ = true;
     if (is_done()) return false;
     if (is_before(head.end)) query_.after = std::max(query_.after, head.end.revision.value());
     Status read = backup::parse_rows(payload, [&](const mvcc::StoredRow& row) {
@@ -107,7 +133,7 @@ Result<Index> HistoryJoiner::add_archive(const backup::History& history,
     if (read) read = scan_.advance(backup::kBlockHeadBytes + payload.size());
     if (!read) return read.error();
     known_ = std::max(known_, head.end.revision.value());
-    latest_ = std::max(latest_, std::optional{head.end.time});
+    latest_.add(head.end.time, backup::kind_of_time(payload));
     return true;
   };
   const auto end = backup::walk_archive(disk, history.segments, from, take_block);
@@ -155,6 +181,11 @@ Status HistoryJoiner::add_directory(const ReaderOptions& options) {
   if (!state) return state.error();
   for (const std::string& warning : state->plan.warnings) scan_.warn(warning);
   is_intact_[state->plan.base.path] = true;
+  for (const backup::History& each : state->catalog.histories) {
+    if (!each.origin.history.starts_with(options.history)) continue;
+    place_times(options.history,
+                [&](const backup::Wanted& wanted) { return backup::place_time(each, wanted); });
+  }
   return add_catalog(state->catalog, options.history);
 }
 
@@ -168,17 +199,19 @@ Status HistoryJoiner::add_bucket(const ReaderOptions& options) {
   const auto scratch = ScratchDirectory::create_in(options.source.scratch_directory());
   if (!scratch) return scratch.error();
   scan_.hide_progress();  // the download shows it
+  const DownloadOptions download{*identities, scratch->path(), is_cancelled, scan_.err()};
+  place_times(options.history,
+              [&](const backup::Wanted& wanted) { return bucket->place_time(wanted, download); });
   backup::Wanted end{.history = options.history};
+  if (query_.until != INT64_MAX) end = wanted_at(query_.until, options.history);
   if (query_.last != INT64_MAX) end.revision = Revision{query_.last};
-  if (query_.until != INT64_MAX)
-    want_time(std::chrono::system_clock::from_time_t(query_.until), end);
+  end.place.earliest = end_;
   const auto take = [&](const backup::Catalog& catalog) -> Result<Index> {
     if (const Status added = add_catalog(catalog, options.history); !added) return added.error();
     return is_done() ? Index{UINT64_MAX} : reached_;
   };
-  const auto warnings =
-      bucket->download_spans([this](const backup::Point& point) { return is_before(point); }, end,
-                             {*identities, scratch->path(), is_cancelled, scan_.err()}, take);
+  const auto warnings = bucket->download_spans(
+      [this](const backup::Point& point) { return is_before(point); }, end, download, take);
   if (!warnings) return warnings.error();
   for (const std::string& warning : *warnings) scan_.warn(warning);
   return {};
@@ -191,12 +224,14 @@ Coverage HistoryJoiner::finish() {
   coverage_.last_revision = known_;
   // An empty list from a stale copy must not pass for a time without changes.
   const bool has_end = query_.last != INT64_MAX || query_.until != INT64_MAX;
+  const Clock::Wall latest = latest_.value();
+  const bool has_time = latest != Clock::Wall{};
   const bool begins_later =
       known_ < query_.after ||
-      (latest_ && std::chrono::system_clock::to_time_t(*latest_) < query_.since);
+      (has_time && std::chrono::system_clock::to_time_t(latest) < query_.since);
   if (has_end || begins_later) {
     scan_.warn("the backups end before the requested range does, with revision " +
-               std::to_string(known_) + (latest_ ? " of " + local_time(*latest_) : ""));
+               std::to_string(known_) + (has_time ? " of " + local_time(latest) : ""));
   }
   return coverage_;
 }

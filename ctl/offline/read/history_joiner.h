@@ -8,14 +8,14 @@
 #include <string>
 
 #include "ctl/offline/read/scan.h"
-#include "server/backup/restore/catalog.h"
+#include "server/backup/restore/archive_times.h"
 
 namespace quorate::ctl::offline {
 
 class HistoryJoiner {
  public:
   // `scan` gets the rows, and must outlive this object.
-  HistoryJoiner(Scan& scan, const SpanQuery& query) : scan_{scan}, query_{query} {}
+  HistoryJoiner(Scan& scan, const SpanQuery& query);
 
   // Call one of these three, and then finish().
   Status add_snapshot(const std::string& path);
@@ -26,6 +26,11 @@ class HistoryJoiner {
  private:
   // True if all changes up to the point precede the span.
   [[nodiscard]] bool is_before(const backup::Point& point) const;
+  // True if the changes behind `index` follow the span, by a snapshot or block of this time.
+  [[nodiscard]] bool is_after(Index index, Clock::Wall time) const;
+  // Finds the times of the span in one history. Of several members, the widest span counts.
+  void place_times(const std::string& id,
+                   FunctionRef<backup::TimePlace(const backup::Wanted&)> place);
   [[nodiscard]] bool is_done() const { return is_past_time_ || known_ >= query_.last; }
   bool is_intact(const backup::SnapshotInfo& snapshot);
   // Reads the histories that begin with `id`. Requires: they are of the members of one cluster.
@@ -39,7 +44,9 @@ class HistoryJoiner {
   Coverage coverage_;
   std::int64_t known_ = 0;  // the last revision that was read
   Index reached_;
-  std::optional<Clock::Wall> latest_;  // of all that was read; a single snapshot has no time
+  std::optional<backup::TimePlace> begin_;  // of the second before the span
+  Index end_;                               // no change behind this entry has a time in the span
+  backup::LatestTime latest_;               // of all that was read; a single snapshot has no time
   bool is_past_time_ = false;
   std::optional<backup::Gap> gap_;           // that ends what was read so far
   std::set<std::string, std::less<>> live_;  // the selected keys that exist at `known_`

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "server/backup/restore/archive_times.h"
+
 namespace quorate::backup {
 namespace {
 
@@ -19,7 +21,7 @@ Index after_of(const Stored& changes) {
 // A block behind the wanted time shows that nothing else changed until then.
 bool is_enough(const Point& reached, const Wanted& wanted) {
   return (wanted.revision && reached.revision >= *wanted.revision) ||
-         (wanted.time && reached.time > *wanted.time);
+         (wanted.time && reached.time > *wanted.time && reached.index >= wanted.place.earliest);
 }
 
 // At each step, takes the object that leads furthest.
@@ -80,43 +82,49 @@ void add_next_object(const std::vector<Stored>& changes, Selection& selection) {
 
 }  // namespace
 
-std::vector<Span> spans_of(const Listing& listing) {
+std::vector<Span> spans_of(const Listing& listing, Clock::Wall now) {
   std::vector<Span> spans;
   for (const Stored& snapshot : listing.snapshots) {
     if (!spans.empty() && snapshot.end.index <= spans.back().last.index) {
-      spans.back().last.time = std::max(spans.back().last.time, snapshot.end.time);
+      SpanTimes::add_snapshot(snapshot.end, now, spans.back());
       continue;
     }
     Chain chain = chain_from(snapshot, listing.changes, {});
-    // The clocks of the writers may differ. Only the latest time restores the last state.
-    Clock::Wall& latest = chain.reached.time;
-    latest = std::max(latest, snapshot.end.time);
+    SpanTimes times{snapshot.end, now};
     for (const Stored& each : chain.selection.changes) {
-      if (each.end.index <= chain.reached.index) latest = std::max(latest, each.end.time);
+      if (each.end.index <= chain.reached.index) times.add(each.end.time, TimeOf::change);
     }
-    spans.push_back({snapshot.end, chain.reached, std::move(chain.gap)});
+    spans.push_back(times.finish(chain.reached, std::move(chain.gap)));
   }
   return spans;
 }
 
-// As in a directory, a snapshot with exactly the wanted revision is the second choice.
-std::optional<Selection> select_objects(const Listing& listing, const Wanted& wanted) {
-  const Stored* before = nullptr;
-  const Stored* exact = nullptr;
-  for (const Stored& each : listing.snapshots) {
-    if (wanted.base && each.end.index != *wanted.base) continue;
-    if (wanted.time && each.end.time > *wanted.time) continue;
-    if (!wanted.revision || each.end.revision < *wanted.revision) before = &each;
-    if (exact == nullptr && each.end.revision == wanted.revision) exact = &each;
+std::vector<Stored> changes_in_order(std::vector<Stored> changes) {
+  std::ranges::sort(changes, [](const Stored& one, const Stored& other) {
+    return std::pair{after_of(one), other.end.index} < std::pair{after_of(other), one.end.index};
+  });
+  std::vector<Stored> needed;
+  for (const Stored& each : changes) {
+    if (needed.empty() || each.end.index > needed.back().end.index) needed.push_back(each);
   }
-  if (before != nullptr) {
-    if (wanted.index) return select_up_to(*before, listing.changes, *wanted.index);
-    Chain chain = chain_from(*before, listing.changes, wanted);
+  return needed;
+}
+
+std::optional<Selection> select_objects(const Listing& listing, const Wanted& wanted) {
+  std::vector<Point> snapshots(listing.snapshots.size());
+  std::ranges::transform(listing.snapshots, snapshots.begin(), &Stored::end);
+  std::optional<Selection> selection;
+  for (const std::size_t at : choose_bases(snapshots, wanted)) {
+    const Stored& base = listing.snapshots[at];
+    if (base.end.revision == wanted.revision) return Selection{base, {}};
+    if (wanted.index) return select_up_to(base, listing.changes, *wanted.index);
+    Chain chain = chain_from(base, listing.changes, wanted);
     if (chain.reached.revision == wanted.revision)
       add_next_object(listing.changes, chain.selection);
-    if (exact == nullptr || is_enough(chain.reached, wanted)) return std::move(chain.selection);
+    selection = std::move(chain.selection);
+    if (is_enough(chain.reached, wanted)) break;
   }
-  return exact == nullptr ? std::nullopt : std::optional{Selection{*exact, {}}};
+  return selection;
 }
 
 }  // namespace quorate::backup

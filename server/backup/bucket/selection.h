@@ -10,7 +10,11 @@
 
 namespace quorate::backup {
 
-[[nodiscard]] std::vector<Span> spans_of(const Listing& listing);
+// Times after `now` are from a wrong clock.
+[[nodiscard]] std::vector<Span> spans_of(const Listing& listing,
+                                         Clock::Wall now = Clock::Wall::max());
+// The objects of changes in the order of the log, across gaps. Leaves out those that add no entry.
+[[nodiscard]] std::vector<Stored> changes_in_order(std::vector<Stored> changes);
 
 struct Selection {
   Stored snapshot;

@@ -8,6 +8,7 @@
 #include "common/text/go_text.h"
 #include "common/text/hex.h"
 #include "common/text/typed_time.h"
+#include "server/backup/restore/archive_times.h"
 #include "server/backup/restore/unfinished_copy.h"
 
 namespace quorate::backup {
@@ -198,24 +199,26 @@ std::optional<std::string> missing_archive(const Catalog& catalog, const History
          " is missing or empty, so only the snapshots can be restored: copy the archive too";
 }
 
-Result<std::vector<Span>> spans_of(const History& history) {
+Result<std::vector<Span>> spans_of(const History& history, Clock::Wall now) {
   PosixDisk disk;
   std::vector<Span> spans;
   for (const SnapshotInfo& snapshot : history.snapshots) {
     if (!spans.empty() && snapshot.point.index <= spans.back().last.index) {
-      spans.back().last.time = std::max(spans.back().last.time, snapshot.point.time);
+      SpanTimes::add_snapshot(snapshot.point, now, spans.back());
       continue;
     }
-    Clock::Wall latest = snapshot.point.time;  // only this time restores the last state
-    auto end =
-        walk_archive(disk, history.segments, snapshot.point,
-                     [&](const Point&, const BlockHead& head, std::string_view) -> Result<bool> {
-                       latest = std::max(latest, head.end.time);
-                       return true;
-                     });
+    SpanTimes times{snapshot.point, now};
+    Point from = snapshot.point;
+    // The walk would pass over the blocks that are older than a label from a wrong clock.
+    if (from.time > horizon_of({.now = now})) from.time = {};
+    auto end = walk_archive(
+        disk, history.segments, from,
+        [&](const Point&, const BlockHead& head, std::string_view payload) -> Result<bool> {
+          times.add(head.end.time, kind_of_time(payload));
+          return true;
+        });
     if (!end) return end.error();
-    end->reached.time = latest;
-    spans.push_back({snapshot.point, end->reached, std::move(end->gap)});
+    spans.push_back(times.finish(end->reached, std::move(end->gap)));
   }
   return spans;
 }

@@ -76,8 +76,9 @@ struct Span {
   std::optional<Gap> gap{};  // the gap that ends the span, if any
 };
 
-// Reads and checks the whole archive of the history.
-[[nodiscard]] Result<std::vector<Span>> spans_of(const History& history);
+// Reads and checks the whole archive of the history. Times after `now` are from a wrong clock.
+[[nodiscard]] Result<std::vector<Span>> spans_of(const History& history,
+                                                 Clock::Wall now = Clock::Wall::max());
 
 // Members of one cluster have the same data. Two histories of one member, or of two clusters, may
 // differ in everything.

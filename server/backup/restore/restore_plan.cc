@@ -5,6 +5,7 @@
 
 #include "common/fs/posix_disk.h"
 #include "common/text/typed_time.h"
+#include "server/backup/restore/archive_times.h"
 #include "server/backup/restore/left_out.h"
 #include "server/replica/apply/conf_state_json.h"
 
@@ -20,6 +21,7 @@ struct Reach {
   bool drops_entries = false;
   Timing next_timing = Timing::prompt;  // of the block behind a wanted time
   Revision compacted{};
+  TimePlace place{};
 };
 
 std::string describe(const Wanted& wanted) {
@@ -28,27 +30,17 @@ std::string describe(const Wanted& wanted) {
   return wanted.time ? "the state of " + local_time(*wanted.time) : "the newest state";
 }
 
-// A snapshot with exactly the wanted revision may hold later changes to leases, users and the v2
-// store. So the first choice is an earlier snapshot, from which the archive leads to that revision.
-std::vector<const SnapshotInfo*> bases_for(const History& history, const Wanted& wanted) {
-  const SnapshotInfo* before = nullptr;
-  const SnapshotInfo* exact = nullptr;
-  for (const SnapshotInfo& each : history.snapshots) {
-    if (wanted.base && each.point.index != *wanted.base) continue;
-    if (wanted.time && each.point.time > *wanted.time) continue;
-    if (!wanted.revision || each.point.revision < *wanted.revision) before = &each;
-    if (exact == nullptr && each.point.revision == wanted.revision) exact = &each;
-  }
-  std::vector<const SnapshotInfo*> bases{before, exact};
-  std::erase(bases, nullptr);
-  return bases;
-}
-
 // True if the wanted state includes the block, or a part of it.
-bool includes_block(const Wanted& wanted, const Point& before, const BlockHead& head) {
+bool includes_block(const Wanted& wanted, const Point& before, const BlockHead& head,
+                    std::string_view payload) {
   if (wanted.index) return before.index < *wanted.index && head.end.index <= *wanted.index;
   if (wanted.revision) return before.revision < *wanted.revision;
-  return !wanted.time || head.end.time <= *wanted.time;
+  if (!wanted.time || head.end.time <= *wanted.time) return true;
+  const Index earliest = wanted.place.earliest;
+  if (before.index < earliest && head.end.index <= earliest) return true;
+  // A time in the future does not show that the state has lasted.
+  return head.end.time > horizon_of(wanted) && timing_of(payload) != Timing::late &&
+         !has_changes(payload);
 }
 
 Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const Wanted& wanted) {
@@ -65,12 +57,16 @@ Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const
     }
   };
   Timing next_timing = Timing::prompt;
-  Clock::Wall latest = base.point.time;  // a later block may come from a clock that is behind
+  LatestTime latest{horizon_of(wanted)};
+  latest.add(base.point.time, TimeOf::state);
+  Point from = base.point;
+  // The walk would pass over the blocks that are older than a label from a wrong clock.
+  if (from.time > wanted.time.value_or(horizon_of(wanted))) from.time = {};
   auto end = walk_archive(
-      disk, history.segments, base.point,
+      disk, history.segments, from,
       [&](const Point& before, const BlockHead& head, std::string_view payload) -> Result<bool> {
-        latest = std::max(latest, head.end.time);
-        if (!includes_block(wanted, before, head)) {
+        latest.add(head.end.time, kind_of_time(payload));
+        if (!includes_block(wanted, before, head, payload)) {
           next_timing = timing_of(payload);
           return false;
         }
@@ -78,14 +74,18 @@ Result<Reach> reach_from(const History& history, const SnapshotInfo& base, const
         return parsed ? Result<bool>{true} : parsed.error();
       });
   if (!end) return end.error();
+  if (end->reached.time == Clock::Wall{}) end->reached.time = base.point.time;
   bool is_wanted = true;
   if (wanted.revision) is_wanted = end->reached.revision >= *wanted.revision;
   if (wanted.time) {
     const Clock::Wall second = std::chrono::floor<std::chrono::seconds>(*wanted.time);
-    is_wanted = end->refused || latest >= (wanted.is_whole_second ? second : *wanted.time);
+    is_wanted =
+        end->refused || (end->reached.index >= wanted.place.earliest &&
+                         latest.value() >= (wanted.is_whole_second ? second : *wanted.time));
   }
   if (wanted.index) is_wanted = end->reached.index == *wanted.index;
-  return Reach{&history, &base, std::move(*end), is_wanted, drops_entries, next_timing, compacted};
+  return Reach{&history,      &base,       std::move(*end), is_wanted,
+               drops_entries, next_timing, compacted,       wanted.place};
 }
 
 // A block cannot be cut at an index, because consecutive changes of users and roles are archived as
@@ -118,14 +118,23 @@ void end_archive_at(std::vector<Segment>& segments, Index index) {
 }
 
 // Returns one Reach for each history that begins early enough. If any history reaches the wanted
-// state, those that fall short are left out.
+// state, those that fall short are left out. So is a member's history whose times are ambiguous.
 Result<std::vector<Reach>> reaches_of(const Catalog& catalog, const Wanted& wanted) {
   std::vector<Reach> reaches;
+  std::optional<Error> refusal;
   for (const History& history : catalog.histories) {
+    Wanted placed = wanted;
+    if (wanted.time && !catalog.is_from_bucket) placed.place = place_time(history, wanted);
+    if (placed.place.is_unknown) {
+      refusal = unknown_state(placed.place, *wanted.time);
+      continue;
+    }
+    std::vector<Point> snapshots(history.snapshots.size());
+    std::ranges::transform(history.snapshots, snapshots.begin(), &SnapshotInfo::point);
     std::optional<Reach> best;
-    for (const SnapshotInfo* base : bases_for(history, wanted)) {
+    for (const std::size_t base : choose_bases(snapshots, placed)) {
       if (best && best->is_wanted) break;
-      auto reach = reach_from(history, *base, wanted);
+      auto reach = reach_from(history, history.snapshots[base], placed);
       if (!reach) return reach.error();
       best = std::move(*reach);
     }
@@ -133,6 +142,8 @@ Result<std::vector<Reach>> reaches_of(const Catalog& catalog, const Wanted& want
   }
   if (std::ranges::any_of(reaches, &Reach::is_wanted)) {
     std::erase_if(reaches, [](const Reach& each) { return !each.is_wanted; });
+  } else if (refusal) {
+    return *refusal;
   }
   return reaches;
 }
@@ -164,11 +175,29 @@ Error ambiguous(const Catalog& catalog) {
   return {Code::failed_precondition, text};
 }
 
-Result<const Reach*> choose(const Catalog& catalog, const std::vector<Reach>& reaches) {
+// The member whose clock is furthest behind has the latest state at the wanted time. Fails if
+// another member has dated that state much later. Only exact times exclude that it merely lagged.
+Status check_clocks(const Reach& chosen, const Reach& other, const Wanted& wanted) {
+  const Revision first = other.end.reached.revision;
+  const Revision last = chosen.end.reached.revision;
+  if (!wanted.time || other.next_timing != Timing::exact || first >= last) return {};
+  Wanted later = wanted;
+  later.time = *wanted.time + kLongSilence;
+  const TimePlace place = place_time(*other.history, later);
+  if (place.first_pass >= chosen.place.earliest) return {};
+  return unknown_state({.readings = revision_range(first, last), .is_unknown = true}, *wanted.time);
+}
+
+Result<const Reach*> choose(const Catalog& catalog, const std::vector<Reach>& reaches,
+                            const Wanted& wanted) {
   if (any_pair(reaches, has_forked)) return ambiguous(catalog);
-  return &*std::ranges::max_element(reaches, {}, [](const Reach& each) {
+  const Reach& chosen = *std::ranges::max_element(reaches, {}, [](const Reach& each) {
     return std::tie(each.end.reached.index, each.end.reached.time);
   });
+  for (const Reach& other : reaches) {
+    if (const Status agreed = check_clocks(chosen, other, wanted); !agreed) return agreed.error();
+  }
+  return &chosen;
 }
 
 Error nothing_before(const Catalog& catalog, const Wanted& wanted) {
@@ -245,6 +274,10 @@ Result<RestorePlan> make_plan(const Catalog& catalog, const Reach& chosen,
     if (!wanted.ignores_gap) return Error{Code::out_of_range, text + std::string{kIgnoreGapAdvice}};
     plan.warnings.push_back(text);
   }
+  if (wanted.time && !chosen.place.readings.empty()) {
+    plan.warnings.push_back(describe_readings(chosen.place, *wanted.time) + ". This is " +
+                            describe(plan.end));
+  }
   if (!wanted.time || !chosen.end.refused) return plan;
   // Any part of a late block may be older than the wanted time, or none. Earlier releases did not
   // mark such blocks, but an idle member's directory has no long silence.
@@ -301,7 +334,7 @@ Result<RestorePlan> plan_within(Catalog catalog, const Wanted& wanted) {
       if (bad_snapshot) return Error{Code::data_loss, bad_snapshot->why};
       return nothing_before(catalog, wanted);
     }
-    const auto chosen = choose(catalog, *reaches);
+    const auto chosen = choose(catalog, *reaches, wanted);
     if (!chosen) return chosen.error();
     const SnapshotInfo base = *(*chosen)->base;
     if (const Status sound = check_snapshot(base); !sound) {
@@ -322,6 +355,32 @@ Result<RestorePlan> plan_within(Catalog catalog, const Wanted& wanted) {
 }
 
 }  // namespace
+
+// A snapshot with exactly the wanted revision may hold later changes to leases, users and the v2
+// store. So the first choice is an earlier snapshot, from which the archive leads to that revision.
+// Likewise, a snapshot with a later time is the second choice if its state is early enough.
+std::vector<std::size_t> choose_bases(const std::vector<Point>& snapshots, const Wanted& wanted) {
+  std::optional<std::size_t> first;
+  std::optional<std::size_t> second;
+  for (std::size_t at = 0; at < snapshots.size(); ++at) {
+    const Point& each = snapshots[at];
+    if (wanted.base && each.index != *wanted.base) continue;
+    if (wanted.revision) {
+      if (each.revision < *wanted.revision) first = at;
+      if (!second && each.revision == *wanted.revision) second = at;
+    } else if (!wanted.time || wanted.base ||
+               (each.time <= *wanted.time && each.index <= wanted.place.last_base)) {
+      first = at;
+      second.reset();
+    } else if (each.index <= wanted.place.earliest) {
+      second = at;
+    }
+  }
+  std::vector<std::size_t> bases;
+  if (first) bases.push_back(*first);
+  if (second) bases.push_back(*second);
+  return bases;
+}
 
 Result<RestorePlan> plan_restore(const Catalog& catalog, const Wanted& wanted) {
   Catalog selection = catalog;

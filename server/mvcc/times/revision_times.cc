@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/ensure.h"
+#include "server/mvcc/times/time_search.h"
 
 namespace quorate::mvcc {
 namespace {
@@ -134,26 +135,15 @@ std::vector<TimeSpan> RevisionTimes::spans_from(Revision from, std::size_t count
 
 RevisionTimes::Bounds RevisionTimes::revision_at(Second second, const Present& present) const {
   if (second >= present.now) return {present.newest, present.newest};
-  Revision earliest = present.compacted <= kEmptyStore ? kEmptyStore : Revision{};
-  std::optional<Revision> latest;
-  std::optional<Revision> first_later;
+  TimeSearch search{second, present.now,
+                    present.compacted <= kEmptyStore ? kEmptyStore : Revision{}};
   for (std::size_t at = count_before(present.compacted); at < spans_.size(); ++at) {
-    const TimeSpan& span = spans_[at];
-    if (span.second > present.now) continue;  // from a clock that has been set back since
-    if (span.second > second) {
-      if (!first_later) first_later = span.first;
-      if (!latest) latest = span.first.prev();
-    } else {
-      latest.reset();
-      if (!first_later) earliest = span.last;
-    }
+    search.add_change(spans_[at].first.prev(), spans_[at].last, spans_[at].second);
   }
   for (const Mark& each : marks_) {
-    const bool is_usable = each.second <= second && each.revision >= present.compacted &&
-                           (!first_later || each.revision < *first_later);
-    if (is_usable) earliest = std::max(earliest, each.revision);
+    if (each.revision >= present.compacted) search.add_mark(each.revision, each.second);
   }
-  return {earliest, latest.value_or(present.newest)};
+  return {search.earliest(), search.latest(present.newest)};
 }
 
 // ---- Sweeping

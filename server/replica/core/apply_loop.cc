@@ -53,6 +53,13 @@ std::optional<Clock::Wall> time_of(const raft::Entry& entry, std::optional<mvcc:
   return std::min(*time, now);
 }
 
+// A member that catches up cannot tell the age of such an entry. The archive must not take the
+// present for its exact time, or the older entries behind it would get that time too.
+bool is_from_future(const raft::Entry& entry, Clock::Wall now) {
+  constexpr std::chrono::seconds kSkewMax{30};
+  return entry_time(entry.data.view()).value_or(now) > now + kSkewMax;
+}
+
 bool changes_access(const Request& request) {
   const auto is_change = []<class Kind>(const Kind& kind) {
     if constexpr (std::is_same_v<Kind, V2CommandPtr>) {
@@ -119,8 +126,10 @@ bool ApplyLoop::apply(const raft::Entry& entry) {
   std::optional<Clock::Wall> time;
   if (is_command) {
     const Clock::Wall now = core_.clock.wall();
-    time = time_of(entry, core_.consensus.arrivals().take(entry.index), now);
+    const auto arrived = core_.consensus.arrivals().take(entry.index);
+    time = time_of(entry, arrived, now);
     parts_.flusher.before_command(time.value_or(now));
+    if (!arrived && is_from_future(entry, now)) core_.state.batch().arrived = mvcc::Second{};
   }
   // Record the applied index before the entry's effects. A callback below may write the batch. If
   // the backend held the effects without the index, a restart would apply the entry again.

@@ -3,6 +3,7 @@ test(
   executable(
     'backup_folder_test',
     'archive_test.cc',
+    'archive_times_test.cc',
     'backup_disk_test.cc',
     'backup_folder_test.cc',
     'block_times_test.cc',

@@ -20,7 +20,7 @@ from typing import NamedTuple
 from stress.soak.checks.history import Version, fingerprint
 from stress.soak.checks.v2 import V2Check
 from stress.soak.clients.connections import TIMEOUT_SECONDS
-from stress.soak.deployment import BUCKET, PASSWORDS, SLOW_BACKUPS, Deployment
+from stress.soak.deployment import BUCKET, PASSWORDS, SLOW_BACKUPS, Deployment, Json
 from stress.soak.machine import Life, Machine
 from stress.soak.violation import Violation, await_no_problem
 from support.clients.grpc_calls import Client, grpc
@@ -85,8 +85,8 @@ class BackupCheck:
         for machine in members:
             self._verify_gaps(machine)
         machine = next((each for each in members if each.name == SLOW_BACKUPS), members[0])
-        shown = next((each for each in self._deployment.status()["members"]
-                      if each["name"] == machine.name), {})
+        shown: Json = next((each for each in self._deployment.status()["members"]
+                            if each["name"] == machine.name), {})
         if not (promised := (shown.get("backup") or {}).get("archived_revision")):
             return
         history = re.findall(r'opened the backup directory.*"history":"(\w+)"', machine.log())[-1]

@@ -147,9 +147,10 @@ class MembersCall final : public BodyCall {
     if (method_ == "POST") return add();
     if (name_.empty()) {
       const std::string cluster = to_hex(context().replica.config().cluster);
-      return exchange().respond(405,
-                                {http::kPlainText, http::kNoSniff, {"x-etcd-cluster-id", cluster}},
-                                "Method Not Allowed\n");
+      return exchange().respond(
+          405,
+          {http::kPlainText, http::kNoSniff, {"allow", "GET,POST"}, {"x-etcd-cluster-id", cluster}},
+          "Method Not Allowed\n");
     }
     const auto id = parse_hex(name_);
     if (!id) return refuse(404, "No such member: " + name_);

@@ -11,11 +11,15 @@ from release.findings import Findings
 DETAIL_LINES = 25
 REPEATS = 5
 WHOLE = ""  # as a case: the failure may hide others, so no entry excuses it
-# How unittest, doctest and tests/system/ctl/compare.py begin the report of a failed case.
+# How unittest, doctest, tests/system/ctl/compare.py and the conformance test begin the report of a
+# failed case.
 _CASE = re.compile(r"^(?:(?:FAIL|ERROR): (?P<method>\w+) \(\w+\.(?P<python>[\w.]+)\)"
-                   r"|TEST CASE: +(?P<doctest>.+)|\w+\.case:(?P<line>\d+): )", re.MULTILINE)
+                   r"|TEST CASE: +(?P<doctest>.+)|\w+\.case:(?P<line>\d+): "
+                   r"|DIFFERENT (?P<request>.+))", re.MULTILINE)
 # They print this once they have run all their cases.
-_SUMMARY = re.compile(r"^(?:FAILED \(|\[doctest\] Status: |\d+ command lines, )", re.MULTILINE)
+_SUMMARY = re.compile(r"^(?:FAILED \(|\[doctest\] Status: |\d+ command lines, "
+                      r"|\d+ requests to each; .*; 0 listed ones not seen; 0 servers ended)",
+                      re.MULTILINE)
 _STEP = re.compile(r"^(\S+\.md):(?:(\d+):)? (?!\d+ steps)", re.MULTILINE)
 
 
@@ -46,7 +50,7 @@ def _case_of(start: re.Match[str]) -> str:
     if start["line"]:
         return f"line {start['line']}"
     is_fixture = start["method"] and not start["method"].startswith("test")  # as setUpClass
-    return WHOLE if is_fixture else start["python"] or start["doctest"]
+    return WHOLE if is_fixture else start["python"] or start["doctest"] or start["request"]
 
 
 def outcome_of(test: Mapping[str, Any]) -> Outcome:

@@ -42,9 +42,7 @@ net::ResponderPtr RaftHandlers::open(const net::RequestHead& head, net::Exchange
     return open_post(head, std::move(exchange));
   }
   if (is_question(head.path)) {
-    if (head.method != "POST") {
-      return http::open_text_handler(std::move(exchange), 405, "Method Not Allowed\n");
-    }
+    if (head.method != "POST") return http::open_wrong_method(std::move(exchange), "POST");
     return open_question(head.path, std::move(exchange), transport_);
   }
   if (head.path == kHashPath || head.path == kSumPath) {

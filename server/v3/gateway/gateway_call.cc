@@ -137,7 +137,8 @@ net::ResponderPtr open_gateway(const GrpcContext& context, const net::RequestHea
   const Route* route = find_gateway_route(context.methods, head.path);
   if (route == nullptr) return http::open_text_handler(std::move(exchange), 404, "Not Found\n");
   if (head.method != "POST") {
-    return http::open_text_handler(std::move(exchange), 405, "Method Not Allowed\n");
+    const bool has_download = below_prefix(head.path) == kSnapshotMethod;
+    return http::open_wrong_method(std::move(exchange), has_download ? "GET, POST" : "POST");
   }
   if (route->method.kind != MethodKind::unary) {
     return open_gateway_stream(context, *route, head, std::move(exchange));

@@ -5,6 +5,9 @@
 
 namespace quorate::v3 {
 
+// Below the gateway's prefixes. Its GET is a download, which server/v3/plain serves.
+inline constexpr std::string_view kSnapshotMethod = "/maintenance/snapshot";
+
 // The route for a gateway path such as "/v3/kv/put", or null. "/v3beta" and "/v3alpha" are aliases
 // of "/v3".
 [[nodiscard]] const Route* find_gateway_route(const MethodTable& methods, std::string_view path);

@@ -15,8 +15,6 @@ namespace quorate::v3::plain {
 inline constexpr std::string_view kPathPrefix = "/kv/";
 // The console's own route (decode.cc). It lies below /v3/, which the console's proxies forward.
 inline constexpr std::string_view kDecodePath = "/v3/ui/decode";
-// Below the gateway's prefixes.
-inline constexpr std::string_view kSnapshotMethod = "/maintenance/snapshot";
 
 // Pass the path as the client sent it: "//", "." and ".." are parts of a key.
 [[nodiscard]] inline bool is_route(std::string_view path) {

@@ -6,6 +6,7 @@
 #include "proto/rpc.pb.h"
 #include "server/auth/errors.h"
 #include "server/metrics/grpc_metrics.h"
+#include "server/v3/gateway/gateway_call.h"
 #include "server/v3/plain/key_json.h"
 #include "server/v3/plain/operation.h"
 #include "server/v3/plain/routes.h"

@@ -330,7 +330,9 @@ class GrpcResponder final : public net::Responder {
 void refuse(net::Exchange& exchange, int status, const Error& error) {
   const std::string code = std::to_string(static_cast<int>(error.code));
   const std::string message = message_line(error.message);
-  exchange.respond(status, {kContentType, {"grpc-status", code}, {"grpc-message", message}}, {});
+  net::HeaderLines lines{kContentType, {"grpc-status", code}, {"grpc-message", message}};
+  if (status == 405) lines.push_back({"allow", "POST"});
+  exchange.respond(status, lines, {});
 }
 
 class Ignore final : public net::Responder {

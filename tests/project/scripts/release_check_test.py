@@ -121,6 +121,13 @@ class OldTests(unittest.TestCase):
         self.assertIn("", outcome_of({"result": "TIMEOUT", "stderr": output}).failures)
         self.assertIn("", outcome_of({"result": "FAIL", "stdout": "Traceback"}).failures)
 
+    def test_a_request_that_differs_from_etcd_has_a_name(self):
+        output = ("DIFFERENT gateway/GET /v3/kv/range\n  headers.allow\n9 requests to each; "
+                  "differences: 2 listed, 1 not listed; 0 listed ones not seen; {} servers ended\n")
+        for ended, cases in ((0, set()), (1, {""})):
+            failures = outcome_of({"result": "FAIL", "stdout": output.format(ended)}).failures
+            self.assertEqual(set(failures), {"gateway/GET /v3/kv/range", *cases})
+
     def judged(self, output, *entries):
         """The label and the name of each line, if only today's programs make "t" print this."""
         today = {"t": outcome_of({"result": "FAIL", "stdout": output})}

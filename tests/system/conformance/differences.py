@@ -357,6 +357,8 @@ GATEWAY = [
         etcd="HTTP/1.1 412 *",
         quorate="HTTP/1.1 400 *",
     ),
+    Accepted("*", "headers.allow", "a 405 must name the allowed methods (RFC 9110, section 15.5.6)",
+             etcd=ABSENT, when_quorate={"status": "HTTP/1.1 405 *"}),
     Accepted("*", "headers.trailer", TRAILER, etcd="Grpc-Trailer-Content-Type", quorate=ABSENT),
     Accepted("*", "trailers*", TRAILER, etcd="application/grpc", quorate=ABSENT),
     Accepted("*", "framing", BEGUN, etcd="chunked", quorate="length"),

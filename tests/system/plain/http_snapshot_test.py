@@ -56,6 +56,17 @@ class SnapshotTest(AuditCase, SnapshotCase):
                           sec_websocket_version="13", sec_websocket_key="A" * 22 + "==")
         self.assertEqual(upgrade.status, 101)
 
+    def test_a_wrong_method_gets_the_allowed_ones(self):
+        member = self.single()
+        for method, path, allowed in (
+                ("HEAD", PATH, "GET, POST"), ("PUT", "/v3beta/maintenance/snapshot", "GET, POST"),
+                ("GET", "/v3/kv/range", "POST"), ("DELETE", "/v2/members", "GET,POST")):
+            reply = request(member, method, path)
+            self.assertEqual((reply.status, reply.headers.get("allow")), (405, allowed), path)
+        for words in (["--http2-prior-knowledge", "-H", "content-type: application/grpc",
+                       member.url + "/etcdserverpb.KV/Range"], [member.peer_url + "/leases"]):
+            self.assertRegex(curl("-i", *words).decode().lower(), r"(?s) 405 .*\nallow: post\r")
+
     def test_it_is_off_with_the_gateway(self):
         member = self.single("--enable-grpc-gateway=false")
         self.assertEqual(request(member, "GET", PATH).status, 404)

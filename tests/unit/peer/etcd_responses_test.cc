@@ -91,6 +91,11 @@ TEST_CASE("refusals are the same as etcd's") {
     CAPTURE(request.method);
     CAPTURE(request.target);
     CAPTURE(request.body);
-    CHECK(response_of(loop, our_url, request) == response_of(loop, etcd_url, request));
+    std::string expected = response_of(loop, etcd_url, request);
+    // etcd omits the header Allow at /leases, although a 405 needs it.
+    if (request.target == "/leases" && expected.starts_with("405")) {
+      expected.insert(expected.size() - 1, "POST");
+    }
+    CHECK(response_of(loop, our_url, request) == expected);
   }
 }

@@ -7,8 +7,11 @@
 #include <span>
 #include <unistd.h>
 
+#include "common/cli/similar_flags.h"
 #include "common/text/go_text.h"
 #include "ctl/completion/candidates.h"
+#include "ctl/offline/saved_snapshots.h"
+#include "ctl/shell/backup_words.h"
 #include "ctl/shell/completion.h"
 #include "ctl/shell/help.h"
 #include "ctl/shell/invocation.h"
@@ -37,6 +40,46 @@ int report(const Failure& failure, std::ostream& err) {
 
 Failure usage_failure(Command& command, std::string text) {
   return {kExitError, std::move(text), usage(command) + '\n'};
+}
+
+// The usage would push the suggestion off the screen.
+Failure flag_failure(Command& command, std::string text) {
+  // For `diff --time`, the command's own flags are meant, and not the global --keepalive-time.
+  const std::string name = cli::unknown_flag_in(text);
+  const std::vector<Flag> own = command.own_flags();
+  const bool is_own =
+      std::ranges::any_of(own, [&](const Flag& flag) { return flag.name.ends_with('-' + name); });
+  const std::string similar = cli::suggest_flags(name, is_own ? own : command.all_flags());
+  if (similar.empty()) return usage_failure(command, std::move(text));
+  return {kExitError, std::move(text),
+          similar + "Run '" + command.path() + " --help' for usage.\n"};
+}
+
+// No flag makes a command read the keys of a folder of `snapshot save`, so this error replaces any
+// other, such as the request for a time.
+Failure with_newest_snapshot(Failure failure, const Command& command,
+                             const std::vector<std::string>& words,
+                             const std::vector<std::string>& args) {
+  const std::string folder = backup_named_by(command, args);
+  const bool lists_files = !command.find_flag("--from-file") && args.size() == 1 &&
+                           (command.name() == "ls" || command.name() == "status");
+  if (folder.empty() || lists_files) return failure;
+  // Object storage that has just failed is not asked again.
+  const auto mentions = [&](const char* part) {
+    return failure.text.find(part) != std::string::npos;
+  };
+  if (folder.starts_with("s3://") && !mentions("holds no backups") && !mentions("these backups") &&
+      !mentions("directory of backups")) {
+    return failure;
+  }
+  const auto newest = offline::newest_saved_snapshot(folder);
+  if (!newest) return failure;
+  failure.text = folder + " holds single snapshots, so name one of them. For the newest, run:";
+  failure.after = command_for_snapshot(command, words, newest->file);
+  if (!newest->unreadable.empty()) {
+    failure.after += "Warning: " + newest->unreadable + " is newer, but cannot be read.\n";
+  }
+  return failure;
 }
 
 // True if the last of `words` is a flag whose value is the next word.
@@ -182,7 +225,7 @@ int run_program(const std::string& program, std::vector<std::string> words,
   if (!found) return report(with_boolean_advice(found.error(), *root, words), err);
   Command& command = *found->command;
   auto parsed = command.parse(found->rest);
-  if (!parsed) return report(usage_failure(command, parsed.error().message), err);
+  if (!parsed) return report(flag_failure(command, parsed.error().message), err);
   if (const auto checked = check_locked_command(command, found->rest, parsed->positionals, err);
       !checked) {
     return report(checked.error(), err);
@@ -206,12 +249,15 @@ int run_program(const std::string& program, std::vector<std::string> words,
     return report(settled.error(), err);
   }
   warn_of_ignored_words(command, parsed->positionals, err);
+  warn_of_second_backup(command, parsed->positionals, err);
   invocation.separator = parsed->separator;
   const auto done = command.run(invocation, parsed->positionals);
   out.flush();
   if (done) return 0;
-  const bool is_of_args = done.error().status == kExitBadArgs;
-  return report(is_of_args ? with_boolean_advice(done.error(), command, words) : done.error(), err);
+  const Failure failure =
+      with_newest_snapshot(done.error(), command, found->rest, parsed->positionals);
+  const bool is_of_args = failure.status == kExitBadArgs;
+  return report(is_of_args ? with_boolean_advice(failure, command, words) : failure, err);
 }
 
 }  // namespace quorate::ctl

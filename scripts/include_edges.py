@@ -107,7 +107,7 @@ FOLDERS = {
     "ctl/v3": "common common/boltfile common/client common/dial proto ctl/shell ctl/v3/client"
               " common/pack common/s3 ctl/contexts ctl/v3/output",
     "ctl/offline": "common common/boltfile proto ctl/shell ctl/v3/output server/backup"
-                   " common/pack common/s3 server/datadir server/membership",
+                   " common/pack common/s3 server/datadir server/membership server/v2store",
     "ctl/migrate": "common common/client proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client server/config"
                    " common/dial common/grpc common/tls server/datadir",
     "ctl/browse": "common common/client proto ctl/offline ctl/shell ctl/v3"
@@ -121,7 +121,7 @@ FOLDERS = {
                     " common/boltfile ctl/browse ctl/v3/output",
     "ctl/completion": "common proto ctl/browse ctl/contexts ctl/shell ctl/v3 ctl/v3/client",
     "ctl": "common ctl/browse ctl/migrate ctl/offline ctl/shell ctl/transfer ctl/v2 ctl/v3"
-           " ctl/completion ctl/contexts ctl/keys ctl/overview ctl/v3/output",
+           " ctl/completion ctl/contexts ctl/keys ctl/overview ctl/v3/output common/cli",
     "scripts/packaging/static": "",
 }
 

@@ -81,6 +81,11 @@ void Run::hint(const std::string& text) const {
   if (wants_notes(context.err())) context.err() << text << '\n';
 }
 
+void Run::report_empty(const std::string& text) const {
+  context.out().flush();
+  sources.backup ? sources.backup->report_empty(text) : hint(text);
+}
+
 void Run::end_changes(const Coverage& coverage, std::int64_t oldest, JsonList& json) const {
   const bool is_compacted = coverage.is_compacted && !coverage.has_more;
   if (style.is_json) {

@@ -36,6 +36,8 @@ struct Run {
 
   // Prints a line on standard error if that wants notes.
   void hint(const std::string& text) const;
+  // Says why the output is empty: as a hint for a server, and also to a pipe for a backup.
+  void report_empty(const std::string& text) const;
   // Ends a list of changes, whose last one has the revision `oldest`. Says on standard error what
   // the list lacks, and completes `json` in that format.
   void end_changes(const Coverage& coverage, std::int64_t oldest, JsonList& json) const;

@@ -208,6 +208,9 @@ class Diff final : public BrowseCommand {
     run.hint(printer.end(*from, *to));
     if (*keys == 0 && !scope.prefix.empty()) {
       run.context.err() << "Warning: " << no_match_text(newer, scope, *from, *to) << '\n';
+      if (has_backup()) run.sources.backup->hint_at_v2();
+    } else if (*keys == 0 && has_backup()) {
+      run.sources.backup->report_empty();
     }
     return {};
   }

@@ -180,9 +180,10 @@ class History final : public BrowseCommand {
                                    });
     printer.flush();
     if (!read) return read.error();
-    if (is_empty && !run.style.is_json) {
-      run.hint("The key " + go_quoted(args[0]) + " has no history. For the changes in a folder: " +
-               run.command("log " + shell_word(args[0])));
+    if (is_empty && (has_backup() || !run.style.is_json)) {
+      run.report_empty("The key " + go_quoted(args[0]) +
+                       " has no history. For the changes in a folder: " +
+                       run.command("log " + shell_word(args[0])));
     }
     if (has_users && !shows_user && !run.style.is_json)
       run.hint("Add --show-user to see who made the changes.");

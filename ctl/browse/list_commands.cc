@@ -185,7 +185,7 @@ class ListCommand : public BrowseCommand {
     }
     printer.end(view.revision);
     run.source().warn_of_hidden_keys(pattern.prefix(), run.context.err());
-    if (printer.is_empty()) run.hint(why_empty(run, view, typed));
+    if (printer.is_empty()) run.report_empty(why_empty(run, view, typed));
     return {};
   }
 

@@ -91,8 +91,17 @@ class LogListing {
   }
 
   void end(Coverage coverage) {
+    const Span& span = query_.span;
+    // A span without any changes in the whole store is not a sign of a wrong argument.
+    const bool is_whole_span = span.scope.prefix.empty() &&
+                               (span.after != 0 || span.last != 0 || span.since || span.until);
+    if (printed_ == 0 && run_.sources.backup && !is_whole_span) {
+      run_.report_empty("No matching changes.");
+    } else if (printed_ == 0) {
+      if (!run_.style.is_json && !coverage.is_compacted) run_.hint("No matching changes.");
+      if (run_.sources.backup) run_.sources.backup->hint_at_v2();
+    }
     if (!run_.style.is_json) {
-      if (printed_ == 0 && !coverage.is_compacted) run_.hint("No matching changes.");
       if (has_users_ && !query_.shows_user)
         run_.hint("Add --show-user to see who made the changes.");
     }

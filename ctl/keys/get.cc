@@ -160,7 +160,14 @@ class Get final : public v3::ClientCommand {
     const auto is_found = is_pattern_ ? print_matches(context, source, *request, *decoder)
                           : has_pages ? print_pages(context, source, *request, *decoder)
                                       : print_range(context, *sources, *request, *decoder);
+    if (sources->backup && !is_found && is_found.error().status == kExitNoKey) {
+      sources->backup->hint_at_v2();
+    }
     if (!is_found) return is_found.error();
+    if (sources->backup && !*is_found) {
+      context.out().flush();
+      must_exist_ ? sources->backup->hint_at_v2() : sources->backup->report_empty();
+    }
     if (must_exist_ && !*is_found) return v3::no_key(args[0]);
     return decoder->finish();
   }

@@ -1,6 +1,7 @@
 // `snapshot ls` and `snapshot get`
 #include <ostream>
 
+#include "common/text/shell_word.h"
 #include "ctl/keys/backup_output.h"
 #include "ctl/keys/commands.h"
 #include "ctl/offline/backup_listing.h"
@@ -29,6 +30,12 @@ Outcome<> load_keys(browse::BackupSource& backup, const browse::Scope& scope,
   return Failure{kExitError, loaded.error().message, backup.reader().is_folder() ? advice : ""};
 }
 
+void report_if_empty(const browse::BackupSource& backup, Invocation& invocation) {
+  if (!backup.state().find("", v3::kOpenRangeEnd).empty()) return;
+  invocation.out.flush();
+  backup.report_empty();
+}
+
 class SnapshotLs final : public Command {
  public:
   explicit SnapshotLs(const v3::OutputFlags& output)
@@ -53,22 +60,34 @@ class SnapshotLs final : public Command {
     }
     const auto printer = output_.printer(invocation.out, invocation.err);
     if (!printer) return printer.error();
-    if (args.size() == 1) {
-      const auto is_folder = offline::is_folder_of_backups(args[0]);
-      if (!is_folder) return Failure{kExitError, is_folder.error().message};
-      if (*is_folder) {
-        return offline::list_backups(args[0], options_.source, (*printer)->format(),
-                                     offline::OnCorruption::list, invocation);
-      }
+    const auto is_folder = offline::is_folder_of_backups(args[0]);
+    if (!is_folder) return Failure{kExitError, is_folder.error().message};
+    if (*is_folder && args.size() > 1) return refuse_prefix(args[0], args[1]);
+    if (*is_folder) {
+      return offline::list_backups(args[0], options_.source, (*printer)->format(),
+                                   offline::OnCorruption::list, invocation);
     }
     options_.argument = args[0];
     browse::BackupSource backup{options_, invocation.err};
     const browse::Scope scope{args.size() > 1 ? args[1] : ""};
     if (auto loaded = load_keys(backup, scope, {}); !loaded) return loaded;
-    return print_names(backup, request_for(scope), **printer, invocation);
+    auto printed = print_names(backup, request_for(scope), **printer, invocation);
+    if (printed) report_if_empty(backup, invocation);
+    return printed;
   }
 
  private:
+  [[nodiscard]] Failure refuse_prefix(const std::string& folder, const std::string& prefix) const {
+    std::string flags = " --from-file " + shell_word(folder);
+    for (const std::string& file : options_.source.identity_files) {
+      flags += " --identity " + shell_word(file);
+    }
+    const std::string word = shell_word(prefix);
+    return {kExitError, folder + " is a directory of backups. To list its keys, run:",
+            "  quoratectl ls" +
+                (prefix.starts_with('-') ? flags + " -- " + word : ' ' + word + flags) + '\n'};
+  }
+
   Outcome<> print_names(const browse::BackupSource& backup, v3::pb::RangeRequest request,
                         v3::Printer& printer, Invocation& invocation) const {
     if (printer.format() == v3::OutputFormat::simple) {
@@ -142,6 +161,7 @@ class SnapshotGet final : public Command {
     if (is_raw_) {
       const auto response = backup.get(args[1]);
       if (!response) return Failure{kExitError, response.error().message};
+      if (response->kvs().empty()) backup.hint_at_v2();
       return v3::print_raw(*response, args[1], invocation.out);
     }
     if (is_value_only_) {
@@ -151,6 +171,7 @@ class SnapshotGet final : public Command {
     const auto printed = print_backup_range(backup, request_for(scope), Header::empty, *decoder,
                                             **printer, invocation.out);
     if (!printed) return printed.error();
+    report_if_empty(backup, invocation);
     return decoder->finish();
   }
 

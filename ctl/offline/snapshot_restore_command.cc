@@ -39,6 +39,17 @@ Failure failed(const Error& error) {
   return {kExitError, error.message};
 }
 
+// Reports a wrong or missing hash as the other commands do. Scripts for etcdutl may look for its
+// message about a missing hash, so that message follows.
+Failure failed_file(const Error& error, const SnapshotSource& source,
+                    const SourceOptions& options) {
+  const bool may_be_of_hash = error.code == Code::data_loss && !options.skips_hash_check;
+  const Status intact = may_be_of_hash ? source.check_hash() : Status{};
+  if (intact || intact.error().code != Code::data_loss) return failed(source.named(error));
+  const bool lacks_hash = error.message.starts_with("snapshot missing hash");
+  return {kExitError, intact.error().message, lacks_hash ? error.message + '\n' : ""};
+}
+
 class SnapshotRestore final : public Command {
  public:
   explicit SnapshotRestore(const v3::OutputFlags& output);
@@ -295,7 +306,7 @@ Outcome<> SnapshotRestore::restore_file(const std::string& argument, datadir::Fi
        .at = state_.revision > 0 ? std::optional{Revision{state_.revision}} : std::nullopt,
        .name = source->name()},
       err);
-  if (!done) return failed(source->named(done.error()));
+  if (!done) return failed_file(done.error(), *source, source_);
   const Revision saved = backup::snapshot_info(source->path()).point.revision;
   restored_ = state_.revision > 0 ? Revision{state_.revision} : saved;
   warnings_ = source->warnings();

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "common/boltfile/meta.h"
 #include "common/boltfile/trailer.h"
 #include "common/fs/durable.h"
 #include "common/fs/temp_file.h"
@@ -133,6 +134,41 @@ Status refuse_unreadable(SourceKind kind, const std::string& argument) {
                    "directory with the folders v1-* of a copied bucket"};
 }
 
+// The one diagnosis of a file that no flag can make readable. A file that cannot be opened passes,
+// because each command reports that in etcd's words.
+Status refuse_other_content(const std::string& name, const std::string& path) {
+  const auto refusal = [&](const std::string& what) { return Error{Code::data_loss, name + what}; };
+  const auto file = boltfile::File::open(path);
+  if (file) {
+    const auto lacks = [&](const char* bucket) {
+      const auto found = file->bucket(bucket);
+      return found && !*found;
+    };
+    if (!lacks("key") || !lacks("meta")) return {};
+    return refusal(" is not a snapshot: it is a bbolt database without etcd's buckets");
+  }
+  if (file.error().code != Code::data_loss) return {};
+  std::error_code ignored;
+  const std::uint64_t bytes = fs::file_size(path, ignored);
+  if (bytes == 0) return refusal(" is empty: check the command that wrote it");
+  const std::string head = first_bytes(path, std::min<std::uint64_t>(bytes, kSectorBytes));
+  const auto meta = boltfile::parse_meta(head);
+  if (meta && meta->high_water > bytes / meta->page_bytes) {
+    return refusal(fmt::format(
+        " is truncated: it ends after {} bytes, inside its database. Copy it again, or use "
+        "another snapshot",
+        bytes));
+  }
+  if (meta) {
+    return refusal(" is truncated or corrupt: " + file.error().message + ". Use another snapshot");
+  }
+  if (head.find('\0') == std::string::npos) {
+    return refusal(
+        " is not a snapshot. Name a file of `snapshot save`. If `export` wrote it, use `import`");
+  }
+  return refusal(" is not a snapshot, or its beginning is corrupt. Name a file of `snapshot save`");
+}
+
 }  // namespace
 
 SourceKind source_kind(const std::string& argument) {
@@ -203,6 +239,7 @@ Result<SnapshotSource> SnapshotSource::open(const std::string& argument,
     const TempFile unpacked = std::exchange(source.temporary_, {});  // keeps the path valid
     filled = source.fill_from_backend(std::string{source.path_}, options);
   }
+  if (filled) filled = refuse_other_content(source.name_, source.path_);
   if (!filled) return filled.error();
   return source;
 }
@@ -243,10 +280,7 @@ Status SnapshotSource::fill_from(Produce produce, const SourceOptions& options) 
       unpack(note_begin, *identities, [this](std::string_view bytes) { return append(bytes); });
   is_encrypted_ = begin == pack::kAgeMagic;
   if (!read) return Error{read.error().code, name_ + ": " + read.error().message};
-  if (temporary_.size() > 0) {
-    return refuse_wrapped(name_, first_bytes(path_, kWrapperHeadBytes), pack::format_of(begin));
-  }
-  return Error{Code::data_loss, name_ + " is empty: check the command that wrote it"};
+  return refuse_wrapped(name_, first_bytes(path_, kWrapperHeadBytes), pack::format_of(begin));
 }
 
 Status SnapshotSource::fill_from_file(const SourceOptions& options) {

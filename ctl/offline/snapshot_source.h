@@ -51,7 +51,8 @@ struct SourceOptions {
 
 class SnapshotSource {
  public:
-  // If the source is not a plain file, copies all of it into a temporary file.
+  // If the source is not a plain file, copies all of it into a temporary file. Fails if the content
+  // is empty, truncated or not a snapshot.
   static Result<SnapshotSource> open(const std::string& argument, const SourceOptions& options);
 
   // For messages.

@@ -4,11 +4,46 @@
 #include "ctl/offline/commands.h"
 #include "ctl/offline/snapshot_source.h"
 #include "ctl/offline/snapshot_status.h"
+#include "ctl/offline/v2_keys.h"
+#include "ctl/offline/wanted_state.h"
 #include "ctl/shell/invocation.h"
 #include "ctl/shell/io/hint.h"
+#include "ctl/shell/io/interruption.h"
+#include "server/backup/restore/archived_changes.h"
 
 namespace quorate::ctl::offline {
 namespace {
+
+void note_v2_keys(std::uint64_t count, std::ostream& err) {
+  if (count == 0) return;
+  err << "The backup also has " << count << (count == 1 ? " v2 key.\n" : " v2 keys.\n");
+}
+
+std::uint64_t v2_keys_of_file(const std::string& path) {
+  V2Keys keys{"/"};
+  if (const auto file = boltfile::File::open(path)) keys.add(*file);
+  return keys.count();
+}
+
+// Counts in the newest state. Returns 0 if the folder has no single newest state.
+std::uint64_t v2_keys_of_folder(const std::string& folder, const SourceOptions& options,
+                                std::ostream& err) {
+  const Interruption interruption;  // a signal must wait until the download is deleted
+  const std::function<bool()> is_stopped = [&] { return interruption.signal() != 0; };
+  const auto count = [&]() -> std::uint64_t {
+    const auto state = plan_state(folder, {}, options, is_stopped, err);
+    if (!state) return 0;
+    V2Keys keys{"/"};
+    if (const auto base = boltfile::File::open(state->plan.base.path)) keys.add(*base);
+    const auto go_on = [&](std::uint64_t) {
+      return is_stopped() ? Status{Error{Code::cancelled, "stopped"}} : Status{};
+    };
+    const backup::ArchivedChanges changes{state->plan};
+    return changes.replay([](const mvcc::StoredRow&) {}, &keys.state(), go_on) ? keys.count() : 0;
+  }();
+  if (is_stopped()) end_by(interruption.signal());
+  return count;
+}
 
 class SnapshotStatusCommand final : public Command {
  public:
@@ -31,22 +66,36 @@ class SnapshotStatusCommand final : public Command {
     const auto is_folder = is_folder_of_backups(args[0]);
     if (!is_folder) return Failure{kExitError, is_folder.error().message};
     if (*is_folder) {
-      return list_backups(args[0], source_, (*printer)->format(), OnCorruption::fail, invocation);
+      auto listed =
+          list_backups(args[0], source_, (*printer)->format(), OnCorruption::fail, invocation);
+      if (listed && wants_notes(invocation.err)) {
+        invocation.out.flush();
+        note_v2_keys(v2_keys_of_folder(args[0], source_, invocation.err), invocation.err);
+      }
+      return listed;
     }
     const auto source = SnapshotSource::open(args[0], source_);
     if (!source) return Failure{kExitError, source.error().message};
     auto hash = source->check_hash_meanwhile(source_);
     auto status = snapshot_status(source->path());
-    if (!status) return Failure{kExitError, source->named(status.error()).message};
     const Status intact = hash.get();
-    if (!intact) return Failure{kExitError, intact.error().message};
+    // A wrong hash comes first, as in the other commands.
+    if (!intact && (status || intact.error().code == Code::data_loss)) {
+      return Failure{kExitError, intact.error().message};
+    }
+    if (!status) return Failure{kExitError, source->named(status.error()).message};
     status->last_entry = source->last_entry();
     // Scripts read the columns of the standard output.
     if (status->last_entry && !are_notes_muted(invocation.err)) {
       invocation.err << "The Raft log ends at term " << status->last_entry->term << ", index "
                      << status->last_entry->index << ".\n";
     }
-    return (*printer)->snapshot_status(*status);
+    auto printed = (*printer)->snapshot_status(*status);
+    if (printed && wants_notes(invocation.err)) {
+      invocation.out.flush();
+      note_v2_keys(v2_keys_of_file(source->path()), invocation.err);
+    }
+    return printed;
   }
 
  private:

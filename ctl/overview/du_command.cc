@@ -170,6 +170,7 @@ Outcome<Usage> DuCommand::measure(v3::Context& context, const std::string& prefi
 Outcome<Usage> DuCommand::count_backup(browse::BackupSource& backup, const std::string& prefix) {
   const auto revision = backup.load({prefix}, {});
   if (!revision) return Failure{kExitError, revision.error().message};
+  if (backup.state().find("", v3::kOpenRangeEnd).empty()) backup.report_empty();
   const auto usage_at = [&](std::int64_t depth) -> Outcome<Usage> {
     SpaceTally tally{prefix, separator_, depth, static_cast<std::size_t>(entries_max())};
     for (const auto& [key, each] : backup.state().keys_with_deleted()) {

@@ -1,6 +1,7 @@
 # General parts of a command line program: commands, flags, help, input and output.
 ctl_shell_lib = static_library(
   'ctl_shell',
+  'backup_words.cc',
   'io/child.cc',
   'command.cc',
   'completion.cc',

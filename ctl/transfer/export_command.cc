@@ -7,6 +7,7 @@
 
 #include "common/json/writer.h"
 #include "common/text/go_text.h"
+#include "common/text/shell_word.h"
 #include "ctl/browse/source_flags.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/interruption.h"
@@ -212,6 +213,18 @@ std::string export_summary(const ExportPlan& plan, const ExportCounts& counts) {
   return text + '\n';
 }
 
+void report_empty_export(const ExportPlan& plan, const ExportCounts& counts, std::ostream& err) {
+  err << export_summary(plan, counts);
+  // An existing file is more likely a backup to read, and `export` would refuse to replace it.
+  if (counts.leased > 0 || !std::filesystem::path{plan.prefix}.has_extension()) return;
+  std::error_code ignored;
+  err << "The first argument is a prefix. "
+      << (std::filesystem::exists(plan.prefix, ignored)
+              ? "To read a backup, write: --from-file "
+              : "To write all keys to a file, run: export '' ")
+      << shell_word(plan.prefix) << '\n';
+}
+
 void warn_of_dropped_settings(const std::string& path, const ExportPlan& plan,
                               const ExportCounts& counts, std::ostream& err) {
   static constexpr std::size_t kShownMax = 20;
@@ -335,6 +348,7 @@ Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args
   const auto by_flag = output_format_from_flag(format_);
   if (!by_flag) return by_flag.error();
   const bool is_piped = PartFile::is_standard_output(path);
+  const long muting = muting_of(context.err());
   if (is_piped && is_terminal(STDOUT_FILENO)) mute_notes(context.err());
   if (!is_piped) plan_.old = inspect_old_file(path);
   const auto chosen = choose_file_format(path, *by_flag, plan_.old.content);
@@ -349,6 +363,9 @@ Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args
   if (is_piped) plan_.format = by_flag->value_or(format_from_name(path).value_or(usual));
   const auto counts = is_piped ? Exporter{context, sources->named(), plan_, nullptr}.run()
                                : export_in_format(context, *sources, plan_, path, *chosen);
+  // Without keys, there is no output that a note could spoil.
+  if (!counts || counts->keys == 0) muting_of(context.err()) = muting;
+  if (sources->backup) sources->backup->hint_at_v2();
   if (!counts) return counts.error();
   if (args.size() == 1 && counts->keys == 0 && format_from_name(args[0])) {
     return bad_args(fmt::format(
@@ -358,7 +375,9 @@ Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args
   if (*by_flag && plan_.old.content != OldFile::Content::settings) plan_.old_settings = {};
   warn_of_dropped_settings(path, plan_, *counts, context.err());
   warn_of_settings(plan_, *counts, context.err());
-  if (is_piped) {
+  if (is_piped && counts->keys == 0) {
+    if (!are_notes_muted(context.err())) report_empty_export(plan_, *counts, context.err());
+  } else if (is_piped) {
     if (wants_notes(context.err())) context.err() << export_summary(plan_, *counts);
   } else if (is_json) {
     json::Object out;

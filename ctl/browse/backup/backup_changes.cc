@@ -19,8 +19,9 @@ class ChangeStack {
 
   Result<Coverage> fill(offline::BackupReader& reader, const Scope& scope,
                         const offline::SpanQuery& query) {
-    return reader.read_span(query, {[&](std::string_view key) { return scope.has(key); },
-                                    [this](const offline::BackupRow& row) { return push(row); }});
+    return reader.read_span(
+        query, {[&](std::string_view key) { return scope.has(key); },
+                [this](const offline::BackupRow& row) { return push(row); }, v2_path_of(scope)});
   }
   // The changes of one revision keep their order. `visit` returns false to stop.
   Status unwind(FunctionRef<bool(const mvccpb::Event&, const Origin&)> visit);
@@ -96,7 +97,8 @@ Result<Coverage> BackupSource::visit_changes(const Span& span, VisitChange visit
   if (span.since) query.since = span.since->time_since_epoch().count();
   if (span.until) query.until = span.until->time_since_epoch().count();
   ChangeStack stack{scratch(), ChangeStack::Kept::keys, 0};
-  auto coverage = stack.fill(reader_, span.scope, query);
+  scope_ = span.scope;
+  auto coverage = stack.fill(reader_, scope_, query);
   if (!coverage) return coverage;
   const Status visited = stack.unwind([&](const mvccpb::Event& event, const Origin& origin) {
     return visit({event.kv().mod_revision(), kind_of(event), event.kv().key()}, origin);
@@ -107,7 +109,8 @@ Result<Coverage> BackupSource::visit_changes(const Span& span, VisitChange visit
 Result<Coverage> BackupSource::visit_history(const std::string& key, std::int64_t limit,
                                              VisitEvent visit) {
   ChangeStack stack{scratch(), ChangeStack::Kept::values, limit};
-  auto coverage = stack.fill(reader_, {key, true}, {.has_survivors = true});
+  scope_ = {key, true};
+  auto coverage = stack.fill(reader_, scope_, {.has_survivors = true});
   if (!coverage) return coverage;
   std::int64_t count = 0;
   const Status visited = stack.unwind([&](const mvccpb::Event& event, const Origin& origin) {

@@ -1,7 +1,11 @@
 #include "ctl/browse/backup/backup_source.h"
 
 #include <algorithm>
+#include <ostream>
 
+#include "common/text/go_text.h"
+#include "common/text/shell_word.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/v3/client/key_range.h"
 #include "proto/inspect.pb.h"
 
@@ -102,11 +106,45 @@ Result<pb::RangeResponse> BackupRange::next_page() {
 }  // namespace
 
 Result<std::int64_t> BackupSource::load(const Scope& scope, offline::StateQuery query) {
+  scope_ = scope;
   query.is_one_key = scope.is_exact;
   const Status loaded = states_.emplace_back(scratch()).load(reader_, scope, query);
   if (loaded) return state().facts().revision;
   states_.pop_back();
   return loaded.error();
+}
+
+bool BackupSource::has_selected_keys() const {
+  return !states_.empty() && !state().find("", v3::kOpenRangeEnd).empty();
+}
+
+void BackupSource::report_empty() const {
+  const std::string& key = scope_.prefix;
+  const bool is_prefix = scope_.range_end.empty() || scope_.range_end == v3::prefix_end(key);
+  const bool is_all =
+      key.empty() || (key == first_key("") && scope_.range_end == v3::kOpenRangeEnd);
+  if (has_selected_keys() || !(is_prefix || is_all)) {
+    report_empty("No key in the backup matches.");
+  } else if (is_all && !scope_.is_exact) {
+    report_empty("No keys found in the backup.");
+  } else {
+    report_empty(std::string{"No key in the backup "} +
+                 (scope_.is_exact ? "is named " : "begins with ") + go_quoted(key) + '.');
+  }
+}
+
+void BackupSource::report_empty(const std::string& text) const {
+  if (!are_notes_muted(err_)) err_ << text << '\n';
+  hint_at_v2();
+}
+
+void BackupSource::hint_at_v2() const {
+  if (reader_.v2_key_count() == 0 || has_selected_keys() || are_notes_muted(err_)) return;
+  const std::string path = v2_path_of(scope_);
+  err_ << "Warning: only the v2 API has keys at " << go_quoted(path)
+       << ", and it cannot read a backup. Run `snapshot restore`, and start a server on the new "
+          "directory. Then set ETCDCTL_API=2, or run: quoratectl --v2 ls "
+       << shell_word(path) << '\n';
 }
 
 Result<std::int64_t> BackupSource::select(const Scope& scope, const v3::TimeFlag& time,

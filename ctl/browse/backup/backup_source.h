@@ -13,7 +13,7 @@ class BackupSource final : public Source {
  public:
   // `err` must outlive this object.
   BackupSource(offline::ReaderOptions options, std::ostream& err)
-      : reader_{std::move(options), err} {}
+      : reader_{std::move(options), err}, err_{err} {}
   [[nodiscard]] offline::BackupReader& reader() { return reader_; }
 
   // As select(), for a command without a TimeFlag.
@@ -24,6 +24,12 @@ class BackupSource final : public Source {
   // response.
   using TakePart = FunctionRef<Outcome<>(pb::RangeResponse& page, v3::PagePlace place)>;
   Outcome<> stream(const pb::RangeRequest& request, TakePart take) const;
+
+  // Call one of these if the last read has found nothing. They print to a pipe too, because a wrong
+  // argument must not look like a backup without data. report_empty() includes the hint.
+  void report_empty() const;
+  void report_empty(const std::string& text) const;
+  void hint_at_v2() const;
 
   Result<std::int64_t> select(const Scope& scope, const v3::TimeFlag& time,
                               std::int64_t revision) override;
@@ -48,7 +54,11 @@ class BackupSource final : public Source {
     return reader_.options().source.scratch_directory().string();
   }
 
+  [[nodiscard]] bool has_selected_keys() const;
+
   offline::BackupReader reader_;
+  std::ostream& err_;
+  Scope scope_;  // of the last read
   std::deque<BackupState> states_;
 };
 

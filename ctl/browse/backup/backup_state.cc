@@ -4,9 +4,14 @@
 #include <utility>
 
 #include "common/crc32c.h"
+#include "common/text/clean_path.h"
 #include "ctl/v3/client/key_range.h"
 
 namespace quorate::ctl::browse {
+
+std::string v2_path_of(const Scope& scope) {
+  return scope.prefix == first_key("") ? "/" : clean_path(scope.prefix, TrailingSlash::dropped);
+}
 
 Status BackupState::load(offline::BackupReader& reader, const Scope& scope,
                          const offline::StateQuery& query) {
@@ -18,7 +23,8 @@ Status BackupState::load(offline::BackupReader& reader, const Scope& scope,
     return add(row);
   };
   const auto selects = [&](std::string_view key) { return scope.has(key); };
-  if (Status read = reader.read_state(query, {selects, take}, facts_); !read) return read;
+  const offline::RowSink sink{selects, take, v2_path_of(scope)};
+  if (Status read = reader.read_state(query, sink, facts_); !read) return read;
   for (const Key& each : keys_) {
     if (each.second.version != 0) live_.push_back(&each);
   }

@@ -14,6 +14,9 @@
 
 namespace quorate::ctl::browse {
 
+// The path at which v2 would have the keys of the scope.
+[[nodiscard]] std::string v2_path_of(const Scope& scope);
+
 class BackupState {
  public:
   struct Version {

@@ -129,7 +129,7 @@ Status StateReading::read_plan(const backup::RestorePlan& plan) {
     if (!scan_.selects(row.key)) return Status{};
     return scan_.take(row_of(row, time ? system_clock::to_time_t(*time) : 0));
   };
-  datadir::UnversionedState rest;
+  datadir::UnversionedState& rest = scan_.v2_keys().state();
   std::uint64_t done_bytes = 0;
   Status read = changes.replay_timed(take, &rest, [&](std::uint64_t bytes) {
     return scan_.advance(bytes - std::exchange(done_bytes, bytes));
@@ -203,14 +203,6 @@ Status BackupReader::read_file(FunctionRef<Status(const SnapshotSource&)> read) 
     file_.emplace(std::move(*opened));
   }
   const SnapshotSource& file = *file_;
-  if (const auto opened = boltfile::File::open(file.path()); !opened) {
-    if (opened.error().code != Code::data_loss) return file.named(opened.error());
-    return Error{
-        Code::data_loss,
-        fmt::format(
-            "{} is truncated, corrupt or not a snapshot: {}. If `export` wrote it, use `import`",
-            file.name(), opened.error().message)};
-  }
   auto hash = file.check_hash_meanwhile(options_.source);
   const Status done = read(file);
   if (Status intact = hash.get(); !intact) return intact;
@@ -224,13 +216,15 @@ Status BackupReader::read_file(FunctionRef<Status(const SnapshotSource&)> read) 
 Status BackupReader::read_state(const StateQuery& query, const RowSink& sink, StateFacts& facts) {
   Scan scan{sink, err_};
   StateReading reading{options_, query, scan, facts};
-  if (is_folder_) return reading.read_folder();
   if (std::error_code ignored; std::filesystem::is_regular_file(options_.argument, ignored)) {
     facts.file_time = system_clock::to_time_t(backup::foreign_file(options_.argument).written);
   }
-  return read_file([&](const SnapshotSource& file) {
+  const auto read_snapshot = [&](const SnapshotSource& file) {
     return reading.read_snapshot(file.path(), query.revision);
-  });
+  };
+  Status read = is_folder_ ? reading.read_folder() : read_file(read_snapshot);
+  v2_key_count_ = scan.v2_keys().count();
+  return read;
 }
 
 Result<Coverage> BackupReader::read_span(const SpanQuery& query, const RowSink& sink) {
@@ -245,6 +239,7 @@ Result<Coverage> BackupReader::read_span(const SpanQuery& query, const RowSink& 
     read = joiner.add_directory(options_);
   }
   if (!read) return read.error();
+  v2_key_count_ = scan.v2_keys().count();
   return joiner.finish();
 }
 

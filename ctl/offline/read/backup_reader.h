@@ -38,6 +38,7 @@ struct BackupRow {
 struct RowSink {
   std::function<bool(std::string_view key)> selects;
   std::function<Status(const BackupRow&)> take;
+  std::string v2_path = "/";  // for BackupReader::v2_key_count()
 };
 
 // With neither a revision nor a time, the newest state is wanted.
@@ -97,6 +98,8 @@ class BackupReader {
   // `facts` has its revisions before the sink gets the first row.
   Status read_state(const StateQuery& query, const RowSink& sink, StateFacts& facts);
   Result<Coverage> read_span(const SpanQuery& query, const RowSink& sink);
+  // The v2 keys at and below the path of the last read. After read_span(), deleted keys count too.
+  [[nodiscard]] std::uint64_t v2_key_count() const { return v2_key_count_; }
 
  private:
   Status read_file(FunctionRef<Status(const SnapshotSource&)> read);
@@ -104,6 +107,7 @@ class BackupReader {
   const ReaderOptions options_;
   std::ostream& err_;
   bool is_folder_ = false;
+  std::uint64_t v2_key_count_ = 0;
   std::optional<SnapshotSource> file_;  // stays open, because a pipe can be read only once
 };
 

@@ -104,6 +104,11 @@ Result<Index> HistoryJoiner::add_archive(const backup::History& history,
       const bool is_taken = row.fields.revision.main.value() > known_ && scan_.selects(row.key);
       return is_taken ? add_row(row_of(row, time)) : Status{};
     });
+    if (read) {
+      read = backup::parse_entries(payload, [&](backup::ArchivedEntry entry) {
+        for (auto& node : entry.nodes) scan_.v2_keys().add(std::move(node));
+      });
+    }
     if (read) read = scan_.advance(backup::kBlockHeadBytes + payload.size());
     if (!read) return read.error();
     known_ = std::max(known_, head.end.revision.value());

@@ -41,6 +41,7 @@ Status Scan::read_snapshot(const boltfile::File& file, std::int64_t last,
     row.offset = row.value.empty() ? 0 : file.offset_of(row.value);
     if (Status visited = visit(row); !visited) return visited;
   }
+  v2_keys_.add(file);
   done_bytes_ = end_bytes;
   return {};
 }

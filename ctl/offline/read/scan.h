@@ -6,6 +6,7 @@
 #include <string>
 
 #include "ctl/offline/read/backup_reader.h"
+#include "ctl/offline/v2_keys.h"
 #include "ctl/shell/io/interruption.h"
 #include "ctl/shell/io/transfer_progress.h"
 #include "server/backup/archive_format.h"
@@ -30,6 +31,8 @@ class Scan {
   // Visits the selected rows up to the revision `last`.
   Status read_snapshot(const boltfile::File& file, std::int64_t last,
                        FunctionRef<Status(const BackupRow&)> visit);
+  // Has the v2 keys of the snapshots that were read.
+  [[nodiscard]] V2Keys& v2_keys() { return v2_keys_; }
 
   void expect(std::uint64_t bytes) { whole_bytes_ += bytes; }
   Status advance(std::uint64_t bytes);
@@ -46,6 +49,7 @@ class Scan {
   const RowSink& sink_;
   std::ostream& err_;
   TransferProgress progress_;
+  V2Keys v2_keys_{sink_.v2_path};
   bool shows_progress_ = true;
   std::uint64_t done_bytes_ = 0;
   std::uint64_t whole_bytes_ = 0;

@@ -4,6 +4,7 @@
 #include <ostream>
 
 #include "common/cli/respell.h"
+#include "common/cli/similar_flags.h"
 #include "common/text/go_text.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/newcomer.h"
@@ -76,15 +77,33 @@ bool is_condition_flag(const std::string& name) {
          name == "prevIndex";
 }
 
+// The flags with which v3 reads a backup or an earlier state. `name` has no leading dashes.
+bool is_flag_of_past(const std::string& name) {
+  return name == "from-file" || name == "history" || name == "identity" ||
+         name == "skip-hash-check" || name == "source-wal-dir" || name == "time" || name == "rev";
+}
+
+constexpr const char* kPastAdvice =
+    "v2 reads only a server's current keys. For the v2 keys of a backup, run `snapshot restore`, "
+    "and start a server on the new directory.\n";
+
+// Revision 0 is the current state.
+bool names_current_revision(const cli::Words& args) {
+  const cli::Words apart{"--rev", "0"};
+  return std::ranges::count(args, "--rev=0") > 0 || !std::ranges::search(args, apart).empty();
+}
+
 // v2 takes an unknown flag after the key for an argument, and drops surplus arguments in silence.
-// A write would then lose its condition, or go to the default cluster.
+// A write would then lose its condition, or go to the default cluster. A read of a backup would
+// show the server's keys.
 Outcome<> check_dropped_flags(const Line& line, std::ostream& err) {
   ParsedCommand& command = line.command;
   const cli::Words& args = command.options.words;
   // In `echo v | set k --if-absent`, the condition would become the value.
-  const bool has_condition_as_value =
-      args.size() == 2 && args[1].starts_with("--if-") && std::ranges::count(line.words, "--") == 0;
-  if (!ignores_words(command, args) && !has_condition_as_value) return {};
+  const bool has_flag_as_value =
+      args.size() == 2 && (args[1].starts_with("--if-") || args[1].starts_with("--from-file=")) &&
+      std::ranges::count(line.words, "--") == 0;
+  if (!ignores_words(command, args) && !has_flag_as_value) return {};
   for (const std::string& word : args) {
     const std::string flag = word.substr(0, word.find('='));  // never show a password
     const std::size_t dashes = flag.find_first_not_of('-');
@@ -92,6 +111,9 @@ Outcome<> check_dropped_flags(const Line& line, std::ostream& err) {
     const std::string name = flag.substr(dashes);
     if (name == "context") return Failure{kExitError, "for v2, put --context before the command"};
     if (name == "dry-run") return Failure{kExitError, "v2 has no --dry-run"};
+    if (is_flag_of_past(name) && !(name == "rev" && names_current_revision(args))) {
+      return Failure{kExitError, "v2 has no --" + name, kPastAdvice};
+    }
     if (is_condition_flag(name)) {
       return Failure{kExitError, "v2's " + command.name() + " would ignore " + go_quoted(flag),
                      "In v2, `mk` writes only a new key, and `update` only an existing one.\n"
@@ -104,7 +126,8 @@ Outcome<> check_dropped_flags(const Line& line, std::ostream& err) {
       err << "Warning: " << flag << " has no effect here. Put it before --.\n";
     } else if (dashes == 2) {
       err << "Warning: v2's " << command.name() << " does not take " << go_quoted(flag)
-          << " for a flag.\n";
+          << " for a flag.\n"
+          << cli::suggest_flags(name, command.all_flags());
     }
   }
   return {};
@@ -117,7 +140,13 @@ Outcome<> run_line(const Line& line, const Options& global, Invocation& invocati
     invocation.out << (is_group ? "Incorrect Usage. " : "Incorrect Usage: ")
                    << parsed.error().message << "\n\n"
                    << command_help(command);
-    return plain_failure(kExitError, parsed.error().message);
+    Failure failure = plain_failure(kExitError, parsed.error().message);
+    const std::string unknown = cli::unknown_flag_in(parsed.error().message);
+    // Before the command, --time is more likely a shortened --timeout.
+    const std::string similar = cli::suggest_flags(unknown, command.all_flags());
+    const bool is_of_past = is_flag_of_past(unknown) && (unknown != "time" || similar.empty());
+    failure.after += is_of_past ? kPastAdvice : similar;
+    return failure;
   }
   if (parsed->wants_help) return show_help(command, invocation);
   if (global.boolean("version")) {

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cctype>
 #include <chrono>
 #include <filesystem>
 #include <optional>
@@ -55,6 +56,37 @@ Outcome<> check_plain_save(const std::string& target, Invocation& invocation) {
     }
   }
   return {};
+}
+
+// Only the flags choose the format, but other programs will trust the name.
+void warn_of_misleading_name(const std::string& target, const Packing& packing, std::ostream& err) {
+  std::string ending = std::filesystem::path{target}.extension().string();
+  for (char& c : ending) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const auto is_among = [&](std::string_view endings) {
+    return endings.find(' ' + ending + ' ') != std::string_view::npos;
+  };
+  const bool is_zstd = is_among(" .zst .zstd ");
+  const bool is_openpgp = is_among(" .asc .gpg .pgp ");
+  const bool is_other = is_among(
+      " .7z .br .bz2 .bzip2 .gz .gzip .lz .lz4 .lzma .lzo .rar .sz .tbz .tbz2 .tgz .txz .tzst .xz "
+      ".z .zip ");
+  if (!(is_zstd || is_openpgp || is_other) || is_stream(target)) return;
+  std::string_view fact = "is not compressed. Use --compress, with a name that ends in .zst";
+  if (!packing.recipients.empty()) {
+    fact = "is encrypted with age. Use a name that ends in .zst.age";
+  } else if (is_openpgp) {
+    fact = "is not encrypted. Use --recipients, with a name that ends in .zst.age";
+  } else if (packing.compresses) {
+    if (is_zstd) return;
+    fact = "is compressed with zstd. With --compress, use a name that ends in .zst";
+  }
+  err << "Warning: despite its name, " << target << ' ' << fact << ".\n";
+}
+
+// The first line stays etcdctl's.
+Failure with_needed_role(Failure failure) {
+  if (client::is_denial(failure.text)) failure.after += "A snapshot needs the root role.\n";
+  return failure;
 }
 
 // A snapshot may take hours, so it has no deadline. Instead, this class checks the connection once
@@ -313,7 +345,7 @@ class SnapshotSave final : public ClientCommand {
                             "With several endpoints, the snapshot comes from the first that has "
                             "every acknowledged write.",
              .examples = "  quoratectl snapshot save backup.db\n"
-                         "  quoratectl snapshot save - | gzip >backup.db.gz\n"
+                         "  quoratectl snapshot save --compress backup.db.zst\n"
                          "  quoratectl snapshot save s3://backups/manual/ --recipients public.txt\n"
                          "  quoratectl --endpoints=10.0.0.1:2379 snapshot save backup.db",
              .group = Group::none}} {
@@ -366,8 +398,12 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
     context.err() << "Warning: " << job.download().target().name()
                   << " is not encrypted, but other backups in its folder are. Use --recipients.\n";
   }
-  if (auto saved = only ? job.save_only(*only) : job.save_any(*config); !saved) return saved;
+  const auto saved = only ? job.save_only(*only) : job.save_any(*config);
+  if (!saved) return with_needed_role(saved.error());
   if (is_piped) return {};
+  if (job.download().target().name() == args[0]) {  // not a folder of a bucket
+    warn_of_misleading_name(args[0], *packed, context.err());
+  }
   context.out() << "Snapshot saved at " << job.download().target().name() << '\n';
   if (!job.download().server_version().empty()) {
     context.out() << "Server version " << job.download().server_version() << '\n';

@@ -12,6 +12,7 @@
 #include "common/text/text_encoding.h"
 #include "ctl/shell/help.h"
 #include "ctl/shell/io/terminal.h"
+#include "ctl/shell/newcomer.h"
 #include "ctl/shell/text/go_literal.h"
 #include "ctl/shell/text/go_number.h"
 #include "ctl/shell/words.h"
@@ -218,10 +219,15 @@ struct Line {
 Outcome<std::vector<std::string>> read_flags(FlagSet& flags, const char* usage, const Line& line) {
   auto parsed = flags.parse(line.words);
   if (parsed && !parsed->wants_help) return std::move(parsed->positionals);
-  if (!parsed && line.source == TxnSource::file) {
-    return bad_input(parsed.error().message + "; put -- before a key or value that begins with -");
+  if (!parsed) {
+    const std::string& why = parsed.error().message;
+    const std::string similar = similar_flags_line(why, flags.all());
+    if (line.source == TxnSource::file) {
+      return Failure{kExitBadInput, why + "; put -- before a key or value that begins with -",
+                     similar};
+    }
+    line.err << why << '\n' << similar;
   }
-  if (!parsed) line.err << parsed.error().message << '\n';
   line.err << "Usage:\n  " << usage << "\n\nFlags:\n" << flag_table(flags.all()) << '\n';
   return bad_input("invalid txn request: " + line.text);
 }

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
+#include "ctl/shell/newcomer.h"
 #include "ctl/shell/text/pattern.h"
 #include "ctl/shell/words.h"
 #include "ctl/v3/client/key_range.h"
@@ -96,7 +97,10 @@ Outcome<WatchLine> parse_watch(const std::string& text, std::vector<std::string>
   FlagSet set;
   flags.declare(set);
   const auto parsed = set.parse(words);
-  if (!parsed) return bad_args(parsed.error().message);
+  if (!parsed) {
+    const std::string& why = parsed.error().message;
+    return Failure{kExitBadArgs, why, similar_flags_line(why, set.all())};
+  }
   if (parsed->wants_help) return bad_args("pflag: help requested");
   if (!parsed->separator && parsed->positionals.empty() && variables.key.empty()) {
     return bad_number();

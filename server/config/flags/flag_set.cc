@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "common/cli/similar_flags.h"
 #include "common/ensure.h"
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
@@ -56,7 +57,9 @@ void FlagSet::parse(const cli::Words& words) {
   if (command_.find_flag("--help")->was_given) throw help_response(*this, command_.about().use);
   if (!parsed) {
     ConfigError error{kExitSyntax, parsed.error().message};
-    error.err = parsed.error().message + "\n" + usage_text(command_.about().use);
+    const std::string unknown = cli::unknown_flag_in(parsed.error().message);
+    error.err = parsed.error().message + "\n" + cli::suggest_flags(unknown, command_.all_flags()) +
+                usage_text(command_.about().use);
     throw error;
   }
   if (parsed->positionals.empty()) return;

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "common/cli/command.h"
+#include "common/cli/similar_flags.h"
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 #include "common/text/typed_time.h"
@@ -100,8 +101,14 @@ std::optional<GatewayConfig> read_gateway_command(const std::vector<std::string>
     refuse(fmt::format("{}; see `{} gateway start --help`", why, program));
   };
   GatewayConfig settings;
-  const auto parsed = gateway_start_command(settings)->parse({args.begin() + 2, args.end()});
-  if (!parsed) refuse_words(parsed.error().message);
+  const auto command = gateway_start_command(settings);
+  const auto parsed = command->parse({args.begin() + 2, args.end()});
+  if (!parsed) {
+    const std::string& why = parsed.error().message;
+    const std::string similar = cli::suggest_flags(cli::unknown_flag_in(why), command->all_flags());
+    if (similar.empty()) refuse_words(why);
+    refuse(fmt::format("{}. {}", why, trimmed(similar)));
+  }
   if (parsed->wants_help || args.size() == 2) throw gateway_help_response(program);
   if (parsed->positionals != cli::Words{"start"}) {
     refuse_words("unknown command " + go_quoted_list(parsed->positionals));

@@ -17,6 +17,7 @@ class BackendFiller;
 class UnversionedState {
  public:
   using Pairs = std::map<std::pair<replica::Bucket, std::string>, std::string>;
+  using Nodes = std::map<std::string, v2store::NodeState>;
 
   void add(replica::BucketChange change);
   void add(v2store::NodeChange node);
@@ -24,10 +25,11 @@ class UnversionedState {
 
   void write_to(BackendFiller& backend) const;
   [[nodiscard]] const Pairs& pairs() const { return pairs_; }
+  [[nodiscard]] const Nodes& nodes() const { return nodes_; }
 
  private:
   Pairs pairs_;
-  std::map<std::string, v2store::NodeState> nodes_;
+  Nodes nodes_;
   std::optional<v2store::EventIndex> v2_index_;
 };
 

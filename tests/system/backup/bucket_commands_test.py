@@ -150,6 +150,13 @@ class CommandsTest(BucketCase):
         self.assertIn("http://", self.fails(*ls, AWS_ENDPOINT_URL=f"127.0.0.1:{self.store.port}"))
         self.assertIn("does not respond like S3", self.fails(*ls, AWS_ENDPOINT_URL=self.live.url))
 
+    def test_a_folder_of_saved_snapshots_names_the_newest(self):
+        for name in ("snapshot-20270102T031500Z.db.zst", "snapshot-20270101T031500Z.db.zst"):
+            self.succeeds(*self.save, f"{self.url}/{name}", "--compress")
+        for words in (["ls"], [self.save[2], "undo", "k", "--yes"]):
+            self.assertIn(f"--from-file {self.url}/snapshot-20270102T031500Z.db.zst\n",
+                          self.fails(*words, "--from-file", self.url))
+
     def test_a_listing_has_all_pages(self):
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
             list(pool.map(lambda number: self.store.ask("PUT", f"/{self.bucket}/prod/{number}",

@@ -47,7 +47,7 @@ endforeach
 
 foreach name : [
   'backup_past', 'comforts', 'completion', 'contexts', 'du_top', 'recipes',
-  'replace', 'snapshot_choice', 'status',
+  'replace', 'slips', 'snapshot_choice', 'status',
 ]
   test(
     'ctl_' + name,

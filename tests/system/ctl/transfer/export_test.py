@@ -314,7 +314,7 @@ class ExportTest(StoreCase):
         lines = [first, *export.communicate(timeout=WAIT_SECONDS)[0].splitlines()]
         self.assertEqual({bytes_of(r, "key"): bytes_of(r, "value") for r in map(json.loads, lines)},
                          pairs)
-        self.assertEqual(self.ctl("export", "2", f"--rev={revision}"), "")
+        self.assertEqual(self.run_ctl("export", "2", f"--rev={revision}", status=0).stdout, b"")
         # Pages shrink to the size that the client accepts.
         self.assertEqual(self.ctl("export", "--max-recv-bytes=50000").count("\n"), 201)
 

@@ -1,0 +1,82 @@
+#include "ctl/offline/saved_snapshots.h"
+
+#include <algorithm>
+#include <ctime>
+#include <vector>
+
+#include "ctl/offline/backup_prefix.h"
+#include "ctl/offline/bucket_backups.h"
+#include "ctl/offline/snapshot_source.h"
+#include "server/backup/bucket/layout.h"
+
+namespace quorate::ctl::offline {
+namespace {
+
+struct SavedFile {
+  Clock::Wall time;
+  Revision revision;
+  std::string place;
+  bool is_readable = true;
+
+  friend auto operator<=>(const SavedFile&, const SavedFile&) = default;
+};
+
+// A copy of the folder has other modification times, so a time in the name counts first:
+// "snapshot-20270102T031500Z-r2.db".
+Clock::Wall time_of_saving(const backup::ForeignFile& file) {
+  const std::string name = file.path.string();
+  for (auto at = name.find('-'); at != std::string::npos; at = name.find('-', at + 1)) {
+    std::tm parts{};
+    if (::strptime(name.c_str() + at, "-%Y%m%dT%H%M%SZ", &parts) == nullptr) continue;
+    return std::chrono::system_clock::from_time_t(::timegm(&parts));
+  }
+  return file.written;
+}
+
+bool has_packed_ending(const std::string& name) {
+  return name.ends_with(".db.gz") || name.ends_with(".db.zst") || name.ends_with(".db.age") ||
+         name.ends_with(".db.zst.age");
+}
+
+}  // namespace
+
+std::optional<NewestSnapshot> newest_saved_snapshot(const std::string& folder) {
+  const SourceKind kind = source_kind(folder);
+  const bool is_url = kind == SourceKind::url;
+  if (!is_url && kind != SourceKind::backup_directory && kind != SourceKind::other_directory) {
+    return std::nullopt;
+  }
+  auto prefix = BackupPrefix::open(folder);
+  if (!prefix) return std::nullopt;
+  // A folder inside a server's --backup-url has its own advice.
+  std::error_code ignored;
+  const std::string place =
+      is_url ? prefix->place_of() : std::filesystem::canonical(folder, ignored).string();
+  if (!prefix_above(place).empty()) return std::nullopt;
+  const auto top = prefix->top();
+  if (!top) return std::nullopt;
+  for (const std::string& name : top->folders) {
+    if (name.starts_with("archive-") || backup::parse_history_folder(name)) return std::nullopt;
+  }
+  std::vector<SavedFile> files;
+  for (const backup::ForeignFile& each : top->files) {
+    const std::string name = each.path.string();
+    if (name.starts_with('.') || name.ends_with(".part")) continue;  // still being written
+    SavedFile file{time_of_saving(each), {}, prefix->place_of(name), each.bytes > 0};
+    if (!is_url && !has_packed_ending(name) && file.is_readable) {
+      const backup::SnapshotInfo info = backup::snapshot_info(file.place);
+      if (!info.origin.history.empty()) return std::nullopt;
+      file.revision = info.point.revision;
+      file.is_readable = info.fault.empty();
+    }
+    if (name.ends_with(".db") || has_packed_ending(name) || file.revision != Revision{}) {
+      files.push_back(std::move(file));
+    }
+  }
+  std::ranges::sort(files, std::greater{});
+  const auto newest = std::ranges::find_if(files, &SavedFile::is_readable);
+  if (newest == files.end()) return std::nullopt;
+  return NewestSnapshot{newest->place, newest == files.begin() ? "" : files.front().place};
+}
+
+}  // namespace quorate::ctl::offline

@@ -1,0 +1,19 @@
+// A folder that a script has filled with files of `snapshot save`. Unlike the backups of a server,
+// these files have no labels, so a command can read only one that the user names.
+#pragma once
+
+#include <optional>
+#include <string>
+
+namespace quorate::ctl::offline {
+
+struct NewestSnapshot {
+  std::string file;
+  std::string unreadable;  // a newer file that cannot be read, if any
+};
+
+// Nothing unless `folder` is a directory or a bucket's folder that has snapshots, and none of a
+// server's backups.
+[[nodiscard]] std::optional<NewestSnapshot> newest_saved_snapshot(const std::string& folder);
+
+}  // namespace quorate::ctl::offline

@@ -1,0 +1,228 @@
+"""A slip on the command line ends neither in silence nor in wrong advice."""
+
+import gzip
+import os
+import pathlib
+import shlex
+import shutil
+import subprocess
+
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.ctl import endpoints, run_ctl
+from support.waiting import wait_for
+
+# Each takes a key or a prefix.
+READS = ("get", "get --prefix", "get --pattern", "get --decode --prefix", "get --count-only", "ls",
+         "ls -w json", "tree", "du", "export", "export --format=json", "log", "history")
+
+
+class SlipCase(ClusterCase):
+    def setUp(self):
+        super().setUp()
+        self.server = self.single("--bcrypt-cost=4", "--backup-continuous",
+                                  "--backup-dir=" + self.path("archive"))
+        self.at = endpoints(self.server)
+
+    def line(self, text, status=0):
+        """Runs a command line in the test's directory."""
+        return run_ctl(self.at, *shlex.split(text), cwd=self.directory, status=status)
+
+    def file(self, name):
+        return pathlib.Path(self.path(name))
+
+    def await_archive(self):
+        """Waits until the archive has all earlier writes, including those of v2."""
+        revision = self.server.put("mark", "1")
+        read = f"get mark --from-file archive --rev {revision}"
+        wait_for("the archive has the write", lambda: self.line(read, None).stdout, pause=0.2)
+
+
+class EmptyReads(SlipCase):
+    def test_an_empty_export_says_so(self):
+        self.server.put("app/a", "1")
+        for flag, output in (("", ""), ("--format=json", "[]\n"), ("-w json", "[]\n")):
+            done = self.line(f"export dump.db {flag}")
+            self.assertEqual(done.stdout, output)
+            self.assertRegex(done.stderr, 'no key begins with "dump.db"\n.*export \'\' dump.db\n$')
+        self.assertIn("exported 0 keys", self.on_terminal(self.at, "export", "none/"))
+        self.assertEqual(self.on_terminal(self.at, "export", "none/", "-w=json"), "[]\n")
+        self.assertEqual(self.on_terminal(self.at, "export"), '{"key":"app/a","value":"1"}\n')
+        self.line("snapshot save night.db")
+        self.assertIn("--from-file night.db", self.line("export night.db").stderr)
+
+    def test_an_empty_read_of_a_backup_says_so(self):
+        self.server.put("app/a", "1")
+        self.line("snapshot save s.db")
+        for read in (*(f"{each} --from-file s.db" for each in (*READS, "diff")),
+                     "snapshot ls s.db", "snapshot get s.db"):
+            with self.subTest(read):
+                self.assertRegex(self.line(f"{read} none").stderr, "[Nn]o (key|match|history)")
+                self.assertEqual(self.line(f"{read} app/a").stderr, "")
+        self.assertEqual(self.line("ls none").stderr, "")
+        self.assertEqual(self.on_terminal("get", "none", "--from-file=s.db", "--keys-only"), "")
+
+    def test_a_second_file_is_named(self):
+        self.server.put("c.db", "1")
+        self.line("snapshot save a.db")
+        for name in ("b.db", "c.db"):
+            shutil.copy(self.file("a.db"), self.file(name))
+        for text, status in (("ls --from-file a.db b.db", 0), ("snapshot ls a.db b.db", 0),
+                             ("ls --from-file a.db b.db c.db", 128),
+                             ("get --from-file a.db b.db z", 0)):
+            self.assertIn("does not read b.db", self.line(text, status).stderr)
+
+    def test_v2_keys_in_a_backup_are_named(self):
+        self.await_archive()  # so the v2 keys are not in the archive's snapshot
+        for text in ("set /site/a 1", "set /site/b 2", "set /gone 3", "rm /gone", "mkdir /empty"):
+            self.line("--v2 " + text)
+        self.await_archive()
+        self.line("snapshot save s.db")
+        hint = 'only the v2 API has keys at "/site/a"'
+        for source in ("s.db", "archive"):
+            for read in (*(f"{each} --from-file {source}" for each in (*READS, "diff")),
+                         f"snapshot get {source}"):
+                with self.subTest(read):
+                    self.assertIn(hint, self.line(f"{read} /site/a").stderr)
+            for flag in ("--raw", "--must-exist"):
+                self.assertIn(hint, self.line(f"get /site/a {flag} --from-file {source}", 8).stderr)
+            for path in ("/gone", "/empty", "/sit", "mark", "'*x'"):
+                self.assertNotIn("v2", self.line(f"ls {path} --from-file {source}").stderr)
+            self.assertIn("2 v2 keys", self.on_terminal("snapshot", "status", source))
+            self.assertNotIn("v2", self.on_terminal("snapshot", "status", source, "-w=json"))
+            self.assertEqual(self.line(f"snapshot status {source}").stderr, "")
+        self.assertIn("--v2 ls /site\n", self.line("snapshot ls s.db /site/").stderr)
+
+    def test_v2_refuses_to_read_the_past(self):
+        self.line("--v2 set /k live")
+        for text in ("get /k --from-file night.db", "get /k -from-file=night.db",
+                     "get --from-file night.db /k", "--from-file night.db get /k",
+                     "ls / --from-file night.db", "watch /k --from-file night.db",
+                     "rm /k --from-file night.db", "set /k --from-file=night.db",
+                     "set /k v --from-file night.db", "get /k --identity key.txt",
+                     "get /k --time 1h", "get /k --rev=1"):
+            with self.subTest(text):
+                done = run_ctl("--v2", self.at, *text.split(), status=1, timeout=60)
+                self.assertIn("snapshot restore", done.stderr)
+                self.assertNotIn("live\n", done.stdout)
+        self.assertEqual(self.line("--v2 get /k --rev 0").stdout, "live\n")
+        self.assertEqual(self.line("--v2 set /k -- --from-file=a").stdout, "--from-file=a\n")
+
+
+class WrongSources(SlipCase):
+    def advice(self, text, status):
+        """The command that the error shows, without the program's name."""
+        lines = self.line(text, status).stderr.splitlines()
+        return next(each for each in lines if each.startswith("  ")).split(maxsplit=1)[1]
+
+    def test_a_folder_of_saved_snapshots_names_the_newest(self):
+        self.file("nights").mkdir()
+        older, newest = (f"nights/snapshot-2027010{day}T031500Z-r{day}.db" for day in (2, 3))
+        for name, value in ((older, "old"), (newest, "new")):
+            self.server.put("app/a", value)
+            self.line(f"snapshot save {name}")
+        os.utime(self.file(newest), (1, 1))  # as after a copy
+        shutil.copy(self.file(older), self.file("nights/.unfinished.db"))
+        self.server.put("app/a", "mistake")
+        for text, status in (
+                *((f"{each} app/a --from-file nights", 1) for each in (*READS, "diff")),
+                ("snapshot get nights app/a --time 1h", 1), ("snapshot ls nights app/", 1),
+                ("snapshot restore nights --dry-run", 1), ("get --from-file=nights -- -k", 1),
+                ("undo app/ --from-file nights --to-time 1h --dry-run", 1),
+                ("undo app/ --from-file nights --yes", 1)):
+            with self.subTest(text):
+                command = self.advice(text, status)
+                self.assertIn(newest, command)
+                self.line(command)
+        self.assertEqual(self.server.get("app/a"), "new")
+        self.assertNotIn("secret", self.line("ls --from-file nights --user a:secret", 1).stderr)
+        self.file("nights/cut.db").write_bytes(self.file(newest).read_bytes()[:5000])
+        os.utime(self.file("nights/cut.db"), (2**32, 2**32))
+        self.assertRegex(self.line("ls --from-file nights", 1).stderr,
+                         f"{newest}\n.*cut.db is newer")
+
+    def test_a_folder_of_compressed_snapshots_names_the_newest(self):
+        self.file("nights").mkdir()
+        for name, time in (("monday", 1), ("friday", 2)):
+            self.line(f"snapshot save --compress nights/{name}.db.zst")
+            os.utime(self.file(f"nights/{name}.db.zst"), (time, time))
+        self.assertIn("nights/friday.db.zst", self.advice("ls --from-file nights", 1))
+
+    def test_the_advice_for_a_prefix_in_a_backup_directory_works(self):
+        self.server.put("app/a", "1")
+        self.await_archive()
+        self.assertEqual(self.line(self.advice("snapshot ls archive app/", 1)).stdout, "app/a\n")
+
+    def test_all_commands_give_one_diagnosis(self):
+        self.server.put("k", "MARKER")
+        self.line("snapshot save s.db")
+        whole = self.file("s.db").read_bytes()
+        self.file("etcdutl").symlink_to(self.quoratectl)
+        for content, diagnosis in (
+                (b"", "is empty"), (gzip.compress(b""), "is empty"),
+                (b"oops\n", "is not a snapshot"), (b"a line\n" * 999, "is not a snapshot"),
+                (b"x" * 544, "is not a snapshot"), (bytes(8192), "is not a snapshot"),
+                (gzip.compress(b"text"), "is not a snapshot"),
+                (whole[:100], "is truncated"), (whole[:8192], "is truncated"),
+                (gzip.compress(whole[:9000]), "is truncated"),
+                (gzip.compress(whole)[:-20], "gzip data is corrupt"),
+                (whole[:-32], "copy of etcd's snap/db"), (whole[:-5], "is corrupt"),
+                (whole.replace(b"MARKER", b"MARKEX"), "does not match its sha256"),
+                (whole[:8192] + bytes(len(whole) - 8192), "does not match its sha256")):
+            self.file("x.log").write_bytes(content)
+            runs = [self.line(each, 1) for each in (
+                "snapshot status x.log", "snapshot restore x.log", "snapshot ls x.log",
+                "snapshot get x.log k", "log --from-file x.log", "undo k -y --from-file x.log")]
+            runs.append(run_ctl("hashkv", "x.log", program=self.file("etcdutl"), status=1,
+                                cwd=self.directory))
+            errors = {line for done in runs for line in done.stderr.splitlines()
+                      if line.startswith("Error: ")}
+            with self.subTest(diagnosis, size=len(content)):
+                self.assertEqual(len(errors), 1, errors)
+                self.assertRegex(errors.pop(), f"^Error: x.log.*{diagnosis}")
+        self.assertFalse(self.file("default.etcd").exists())
+
+
+class SavesAndFlags(SlipCase):
+    def test_a_name_that_promises_another_format_gets_a_warning(self):
+        for name in ("b.db.gz", "b.db.zst", "b.XZ", "b.tgz", "b.db.bz2", "b.zip", "b.lz4"):
+            self.assertRegex(self.line(f"snapshot save {name}").stderr,
+                             "not compressed.*--compress")
+            self.assertEqual(self.file(name).read_bytes()[16:20], b"\xed\xda\x0c\xed")  # bbolt
+        self.assertIn("with zstd", self.line("snapshot save b.db.gz --compress").stderr)
+        self.assertIn("not encrypted", self.line("snapshot save b.db.gpg").stderr)
+        for text in ("b.db", "b.gz.db", "b.db --compress", "b.db.zst --compress"):
+            self.assertEqual(self.line(f"snapshot save {text}").stderr, "")
+
+    def test_a_denied_save_names_the_role(self):
+        self.enable_auth(self.server)
+        self.assertEqual(self.line("snapshot save s.db --user=ann:pw", 5).stderr,
+                         "Error: etcdserver: permission denied\nA snapshot needs the root role.\n")
+        for flags in ("", f"--user=ann:pw {self.at}"):
+            self.assertIn("root role", self.line(f"snapshot save s.db {flags}", 5).stderr)
+
+    def test_an_unknown_flag_gets_the_similar_ones(self):
+        for text, meant in (("diff --time 1h", "--from-time or --to-time"),
+                            ("undo --time=1h", "--to-time"), ("undo --rev 3", "--to-revision"),
+                            ("get k --revision 3", "--rev"), ("get k --perfix", "--prefix"),
+                            ("snapshot restore s --data_dir d", "--data-dir")):
+            name = next(each for each in text.split() if each.startswith("--")).split("=")[0]
+            self.assertEqual(self.line(text, 1).stderr.splitlines()[:2],
+                             [f"Error: unknown flag: {name}", f"Did you mean {meant}?"])
+        self.assertIn("mean --prefix?", self.line("get k -prefix", 1).stderr)
+        self.assertIn("mean --recursive?", self.line("--v2 ls --recursiv", 1).stderr)
+        self.assertIn("mean --recursive?", self.line("--v2 ls / --recursiv").stderr)
+        for words, text in ((["txn"], "\nget k --prefx\n\n\n"),
+                            (["watch", "-i"], "watch k --prefx\n")):
+            self.assertIn("mean --prefix?", run_ctl(self.at, *words, input=text).stderr)
+        self.assertTrue(self.line("get k --colour", 1).stderr.startswith(
+            "Error: unknown flag: --colour\nUsage:\n"))
+        for words, meant in ((["--bakup-dir=b"], "--backup-dir"),
+                             (["gateway", "start", "--endpoint=a"], "--endpoints")):
+            done = subprocess.run([self.program, *words], capture_output=True, text=True,
+                                  cwd=self.directory, check=False)
+            self.assertIn(f"Did you mean {meant}?", done.stderr)
+
+
+if __name__ == "__main__":
+    main(side_by_side=True)

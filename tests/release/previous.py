@@ -30,4 +30,24 @@ ACCEPTED: dict[tuple[str, str], str] = {
         "a start takes a missing table.db back from its hard link, member/snap/db",
     ("examples", "docs/data-directory.md line 103"):
         "readlink prints nothing for member/snap/db, which is a hard link",
+    ("tests", "ctl_compare_maintenance line 71"): "the error says that the file is not a snapshot",
+    **{("tests", f"{test} ExportTest.test_all_pages_are_of_one_revision"):
+       "an empty export says so on stderr" for test in ("ctl_export", "ctl_export_etcd")},
+    **{("tests", f"conformance {request}"): "a 405 has an Allow header" for request in (
+        "gateway/GET /v3/kv/range",
+        "gateway/HEAD /v3/kv/range",
+        "gateway/PUT /v3/kv/range b'{\"key\":\"Zm9v\"}'",
+        "gateway/DELETE /v3/kv/range",
+        "gateway/PATCH /v3/kv/range b'{\"key\":\"Zm9v\"}'",
+        "gateway/TRACE /v3/kv/range",
+        "gateway/post /v3/kv/range",
+        "gateway/BREW /v3/kv/range",
+        "gateway/GET /v3/kv/range [X-HTTP-Method-Override: POST]",
+        "gateway/GET /v3/kv/range [Upgrade: websocket]",
+        "v2_cluster/PUT /v2/members [Content-Type: application/json] b'{}'",
+        "v2_cluster/PUT /v2/members/ [Content-Type: application/json] b'{}'",
+        "v2_cluster/DELETE /v2/members [Content-Type: application/json]",
+        "v2_cluster/DELETE /v2/members/ [Content-Type: application/json]",
+        "v2_recorded/DELETE /v2/members",
+    )},
 }

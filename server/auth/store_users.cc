@@ -53,16 +53,17 @@ Status Store::apply(const etcdserverpb::AuthUserChangePasswordRequest& request) 
   const auto found = users_.find(request.name());
   if (found == users_.end()) return user_not_found();
   User& user = found->second;
+  bool is_same = false;  // another issuer may have signed the tokens of a user without a password
   if (!user.has_no_password) {
     auto hash = hash_for(request.password(), request.hashedpassword());
     if (!hash) return hash.error();
-    if (*hash != user.password_hash) user.password_since = revision_.next();
+    is_same = *hash == user.password_hash;
     user.password_hash = std::move(*hash);
-  } else {
-    user.password_since = revision_.next();  // another issuer may have signed its tokens
   }
   save_user(request.name());
-  bump_revision();
+  bump_revision();  // even for the same hash, as on members of etcd and of earlier releases
+  if (is_same) return {};
+  user.password_since = revision_;
   tokens_.forget_user(request.name());
   return {};
 }

@@ -11,4 +11,11 @@ COMMIT = "9db9327c"
 #     ("examples", "docs/commands.md line 112"): "the example prints the release's version",
 # An entry excuses one test case or one command. An entry for a whole test or page fails the check,
 # and so does one that no longer differs. Reworded texts belong in docs/upgrade.md instead.
-ACCEPTED: dict[tuple[str, str], str] = {}
+ACCEPTED: dict[tuple[str, str], str] = {
+    ("tests", "ui_login Login.test_a_user_sees_only_its_own_changes_roles_and_leases"):
+        "the test ended a login by setting the same password",
+    ("tests", "ui_login Login.test_an_edit_outlasts_the_end_of_the_token"):
+        "the test ended a login by setting the same password",
+    ("tests", "ui_login Login.test_the_next_user_gets_nothing_of_the_last"):
+        "the test ended a login by setting the same password",
+}

@@ -127,16 +127,26 @@ std::string unknown_password() {
   return password;
 }
 
-// An unchanged password keeps its hash, which tells each member to end no stream. The entry is
-// still proposed: it raises the auth revision as in etcd, and repairs a member whose hash differs.
+// Any entry would raise the auth revision, which outdates all JWTs. So an unchanged password needs
+// none, except in two cases. Without authentication, there was no read index, and this member may
+// lag. And etcd 3.4 may have stored another password (docs/security.md), which the entry repairs.
+// That entry has the old hash, so it ends no stream.
 void propose_password(Services& services, const CallPtr& call,
                       const AuthUserChangePasswordRequest& request) {
   using Response = etcdserverpb::AuthUserChangePasswordResponse;
-  const auth::User* user = services.replica.access().store().find_user(request.name());
-  auth::hash_unless_same(services.passwords, request.name(),
-                         user == nullptr ? "" : user->password_hash, request.password(),
-                         [&services, call, request](Result<std::string> hash) {
+  const auth::Store& store = services.replica.access().store();
+  const auth::User* user = store.find_user(request.name());
+  const std::string stored = user == nullptr ? "" : user->password_hash;
+  std::string needless;  // the hash that needs no entry
+  if (store.is_enabled() && !replica::needs_plain_passwords(services.replica.state())) {
+    json::append_base64(stored, needless);
+  }
+  auth::hash_unless_same(services.passwords, request.name(), stored, request.password(),
+                         [&services, call, request, needless](Result<std::string> hash) {
                            if (!hash) return call->fail(hash.error());
+                           const Revision revision = services.replica.store().revision();
+                           if (*hash == needless)
+                             return send(services, *call, revision, Response{});
                            propose_with_hash<Response>(services, call, request, *std::move(hash));
                          });
 }

@@ -85,8 +85,11 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   }
   void ask(std::monostate) {}
   void ask(const watch::CreateRequest& request) {
+    // A client cannot renew the JWT of an open stream, so only the first watch needs the current
+    // auth revision. The token must still be valid.
+    const auth::Identity known = caller_.user();
     const Status permitted = check_caller(services_, *call_, [&](const auto& may, const auto& who) {
-      return may.watch(who, request.key, request.range_end);
+      return may.watch(known.is_nobody() ? who : known, request.key, request.range_end);
     });
     if (permitted) caller_.remember();
     if (call_->audit != nullptr) call_->audit->watches(request.key, request.range_end, permitted);

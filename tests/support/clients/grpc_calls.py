@@ -75,8 +75,12 @@ class Client:
 
     def stream(self, method, *requests, **options):
         """An iterator over the responses."""
+        return self.converse(method, iter(requests), **options)
+
+    def converse(self, method, requests, **options):
+        """Like stream(), but takes each request from an iterator, which may block."""
         call = self._open(self._channel.stream_stream, method)
-        return call(iter(requests), **self._options(options))
+        return call(requests, **self._options(options))
 
     def close(self):
         for channel in self._channels.values():
@@ -105,6 +109,9 @@ class Caller:
 
     def stream(self, method, *requests):
         return self._client.stream(method, *requests, metadata=self._metadata)
+
+    def converse(self, method, requests):
+        return self._client.converse(method, requests, metadata=self._metadata)
 
     def refusal(self, method, /, **request):
         """The message of the error; None if the call succeeds."""

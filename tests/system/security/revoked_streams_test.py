@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import queue
 import subprocess
 
 from support.cases.access_case import AccessCase
@@ -241,6 +242,45 @@ class V3Test(StreamCase):
         root = self.secure(first)
         self.check_goes_on(root, self.anonymous(second).login("ann"),
                            lambda: root.call("Auth/UserChangePassword", name="ann", password="ann"))
+
+    def later_watches(self, caller):
+        """Opens a stream with one watch. Returns a function that adds a watch, as etcd's Go client
+        does, and returns the reason for its refusal."""
+        requests = queue.SimpleQueue()
+        self.addCleanup(requests.put, None)
+        stream = caller.converse("Watch/Watch", iter(requests.get, None))
+
+        def add(key=b"a"):
+            requests.put({"create_request": {"key": key}})
+            return next(stream).get("cancel_reason")
+        self.assertIsNone(add())
+        return add
+
+    def test_the_same_password_changes_nothing_for_tokens_or_later_watches(self):
+        for names, flags in (("abc", []), ("def", [self.jwt()])):
+            with self.subTest(flags):
+                members = self.cluster(names, CHEAP_HASHES, *flags)
+                self.secure(members[0])
+                ann = self.anonymous(members[0]).login("ann")
+                add_watch = self.later_watches(ann)
+                for member in members:
+                    root = self.anonymous(member).login("root")
+                    root.call("Auth/UserChangePassword", name="ann", password="ann")
+                    ann.put(b"a1")
+                    self.assertIsNone(add_watch())
+                root.call(NEW_PASSWORD[0], **NEW_PASSWORD[1])
+                self.assertIsNotNone(ann.refusal("KV/Range", key=b"a"))
+                self.assertEqual(failure_of(add_watch), RESUMABLE)
+
+    def test_a_stream_with_an_outdated_jwt_takes_watches_by_the_current_permissions(self):
+        _, root = self.secured(self.jwt())
+        ann = root.login("ann")
+        add_watch = self.later_watches(ann)
+        root.call("Auth/RoleRevokePermission", role="ann", key=b"b", range_end=b"c")
+        self.assertIsNone(add_watch(b"a"))
+        self.assertIn("permission denied", add_watch(b"b"))
+        first = next(ann.stream("Watch/Watch", {"create_request": {"key": b"a"}}))
+        self.assertIn("revision of auth store is old", first["cancel_reason"])
 
     def test_the_end_of_a_token_ends_nothing(self):
         _, root = self.secured()

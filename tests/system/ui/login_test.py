@@ -25,7 +25,8 @@ class Login(ConsoleCase):
         cls.token = token(cls.member, "root", "root's")
 
     def end_tokens_of_ann(self):
-        self.ask("auth/user/changepw", name="ann", password="ann's")
+        for password in ("another", "ann's"):
+            self.ask("auth/user/changepw", name="ann", password=password)
 
     def test_root_logs_in_and_out(self):
         self.open("keys", key="vault/secret")

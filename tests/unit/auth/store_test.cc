@@ -216,6 +216,20 @@ TEST_CASE("a new password or a deletion ends a user's tokens; disabling ends all
   CHECK_FALSE(is_valid(a3));
 }
 
+TEST_CASE("an entry with the stored hash raises the auth revision, and ends no login") {
+  StoreWorld world;
+  world.set_up({{"a", {}}});
+  const Identity login = world.as("a");
+  const auto token = world.store.authenticate({"a", {}, "prefix", {}}, Store::Waiting::client);
+  pb::AuthUserChangePasswordRequest request;
+  request.set_name("a");
+  request.set_password("pw");
+  REQUIRE(world.store.apply(request).has_value());
+  CHECK(world.store.revision() == login.revision.next());
+  CHECK(world.tokens.check(*token, world.store.revision()).has_value());
+  CHECK_FALSE(world.store.is_revoked(login));
+}
+
 TEST_CASE("the store decides which users can log in") {
   StoreWorld world;
   REQUIRE(world.add_user("u").has_value());

@@ -200,9 +200,9 @@ class Secured(EditorCase):
                      "auth enable"):
             self.run_ctl(*line.split())
         # A new password ends the login while the editor runs.
-        self.editor_saves(b"81", then="echo pw | " + shlex.join(
-            ["env", "ETCDCTL_USER=root:pw", *self.command("user", "passwd", "ann"),
-             "--interactive=false"]))
+        passwd = shlex.join(["env", "ETCDCTL_USER=root:pw", *self.command("user", "passwd", "ann"),
+                             "--interactive=false"])
+        self.editor_saves(b"81", then=f"echo new | {passwd} && echo pw | {passwd}")
         self.environment["ETCDCTL_USER"] = "ann:pw"
         self.run_ctl("edit", "app/port")
         self.assertEqual(self.lines("ls", "app"), ["app/port"])

@@ -65,6 +65,7 @@ Status Gunzip::add(std::string_view bytes) {
     set_zlib_output(*stream_, buffer_);
     const int state = inflate(stream_.get(), Z_NO_FLUSH);
     is_at_end_ = state == Z_STREAM_END;
+    if (state == Z_MEM_ERROR) return Error{Code::resource_exhausted, "out of memory"};
     if (state != Z_OK && state != Z_BUF_ERROR && !is_at_end_) {
       return corrupt_gzip(stream_->msg != nullptr ? stream_->msg : zError(state));
     }

@@ -2,6 +2,7 @@
 
 #include <utility>
 #include <zstd.h>
+#include <zstd_errors.h>
 
 namespace quorate::pack {
 namespace {
@@ -55,6 +56,9 @@ Status Decompressor::add(std::string_view bytes) {
   for (bool has_more = !bytes.empty(); has_more;) {
     ZSTD_outBuffer out{buffer_.data(), buffer_.size(), 0};
     const std::size_t left = ZSTD_decompressStream(context_.get(), &out, &in);
+    if (ZSTD_getErrorCode(left) == ZSTD_error_memory_allocation) {
+      return Error{Code::resource_exhausted, "out of memory"};
+    }
     if (ZSTD_isError(left) != 0) return corrupt_zstd(ZSTD_getErrorName(left));
     is_at_end_ = left == 0;
     if (Status taken = sink_({buffer_.data(), out.pos}); !taken) return taken;

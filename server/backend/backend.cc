@@ -107,14 +107,15 @@ struct Backend::State {
   }
 
   void verified(const Verification& found) {
-    if (found.outcome == Verification::Outcome::intact) has_failed_read = false;
-    // The member is not ready until it knows.
-    if (found.outcome == Verification::Outcome::unknown && has_failed_read) {
-      verifier.request(std::chrono::seconds{1});
+    using Outcome = Verification::Outcome;
+    if (found.outcome == Outcome::corrupt) {
+      if (!on_corruption) return;
+      return on_corruption(
+          {.finding = "verifying the backend failed: " + found.finding, .is_confirmed = true});
     }
-    if (!found.has_failed() || !on_corruption) return;
-    on_corruption({.finding = "verifying the backend failed: " + found.finding,
-                   .is_confirmed = found.outcome == Verification::Outcome::corrupt});
+    if (found.outcome != Outcome::unknown) has_failed_read = found.outcome == Outcome::unreadable;
+    // The member is not ready until it has read the whole file.
+    if (has_failed_read) verifier.request(std::chrono::seconds{1});
   }
 
   // Runs on one of the backend's threads. Corruption counts only if a second reading finds it too.
@@ -127,15 +128,14 @@ struct Backend::State {
       } catch (const SqliteError& error) {
         const bool is_corrupt = error.cause() == SqliteError::Cause::corrupt;
         if (is_corrupt && !std::exchange(was_corrupt, true)) continue;
-        const std::string message = std::string{"reading the backend failed: "} + error.what();
-        if (is_corrupt) report_corruption(message);
+        if (is_corrupt) report_corruption(error.as_failed_read().message);
         if (error.cause() == SqliteError::Cause::unreadable) {
           executor.post([this] {
             has_failed_read = true;
             verifier.request();
           });
         }
-        return Error{Code::data_loss, message};
+        return error.as_failed_read();
       }
     }
   }
@@ -293,7 +293,8 @@ void Backend::sum_rows(Revision at, RowsSummed done) {
 void Backend::verify(Verified done) {
   state_->verifier.verify([done = std::move(done)](const Verification& found) mutable {
     if (found.outcome == Verification::Outcome::intact) return done(found.origin);
-    done(Error{found.has_failed() ? Code::data_loss : Code::unavailable, found.finding});
+    const bool is_corrupt = found.outcome == Verification::Outcome::corrupt;
+    done(Error{is_corrupt ? Code::data_loss : Code::unavailable, found.finding});
   });
 }
 

@@ -29,8 +29,7 @@ struct Options {
 
 struct Corruption {
   std::string finding;
-  // A second reading has found it too. False if the file could not be read at all.
-  bool is_confirmed = false;
+  bool is_confirmed = false;  // a second reading has found it too
   bool stops_writes = false;
 };
 

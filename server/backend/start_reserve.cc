@@ -1,6 +1,7 @@
 #include "server/backend/start_reserve.h"
 
 #include <fcntl.h>
+#include <unistd.h>
 
 #include "common/fs/descriptor.h"
 #include "common/fs/held_directory.h"
@@ -17,17 +18,17 @@ std::filesystem::path reserve_beside(const std::filesystem::path& backend) {
 }
 
 // False if the disk is full, or the file system cannot allocate space in advance.
-bool allocate(const std::filesystem::path& path) {
-  const Descriptor file = Descriptor::open(path, O_WRONLY | O_CREAT);
-  return file.is_open() && ::posix_fallocate(file.get(), 0, kBytes) == 0;
+bool allocate(const Descriptor& file, off_t bytes) {
+  return file.is_open() && ::posix_fallocate(file.get(), 0, bytes) == 0;
 }
 
 }  // namespace
 
+// The free space does not show a user's disk quota, so this tests whether the file can grow.
 StartReserve::StartReserve(const std::filesystem::path& backend)
     : path_{reserve_beside(backend)}, was_exhausted_{is_exhausted()} {
-  const auto space = disk_space(backend.parent_path());
-  if (space && space->free_bytes < kBytes) release(backend);
+  const Descriptor file = Descriptor::open(path_, O_WRONLY);
+  if (!allocate(file, 2 * kBytes) || ::ftruncate(file.get(), kBytes) != 0) release(backend);
 }
 
 // The stop itself may have freed space, and then deletes the three files.
@@ -50,7 +51,8 @@ bool StartReserve::is_exhausted() const {
 }
 
 void StartReserve::keep() {
-  if (!is_kept_ && disk_space(path_.parent_path()) && !is_exhausted()) is_kept_ = allocate(path_);
+  if (is_kept_ || !disk_space(path_.parent_path()) || is_exhausted()) return;
+  is_kept_ = allocate(Descriptor::open(path_, O_WRONLY | O_CREAT), kBytes);
 }
 
 }  // namespace quorate::backend

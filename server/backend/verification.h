@@ -11,7 +11,8 @@ namespace quorate::backend {
 
 class Database;
 
-// Both throw SqliteError. Requires: the connection sees one state of the file meanwhile.
+// All throw SqliteError. Requires: the connection sees one state of the file meanwhile.
+void run_integrity_check(Database& database, const char* pragma);
 void verify_structure(Database& database);
 void verify_backend(Database& database);
 
@@ -19,19 +20,15 @@ struct Verification {
   enum class Outcome : std::uint8_t {
     intact,
     corrupt,     // two readings in a row have found that
-    unreadable,  // reads have failed for half a minute, as they do at a bad sector
+    unreadable,  // a read has failed, which says nothing about the content
     unknown,     // a lock, a cancellation or a lack of resources
   };
   Outcome outcome = Outcome::unknown;
   std::string finding{};  // unless it is intact
   MemberId origin{};      // see Manifest
-
-  [[nodiscard]] bool has_failed() const {
-    return outcome == Outcome::corrupt || outcome == Outcome::unreadable;
-  }
 };
 
-// Reads the file on new connections until the outcome is certain. Others may write meanwhile.
+// Reads the file on a new connection. Others may write meanwhile.
 // Ends soon after any thread sets `is_cancelled`.
 [[nodiscard]] Verification verify_file(const std::string& path,
                                        const std::atomic<bool>& is_cancelled);

@@ -5,12 +5,13 @@
 //              file locked, disk full, or a read error
 //    WRITING ------------------------------------------> RETRYING (every kRetryPause)
 //       |    <------------------------------------------    |
-//       |                     success                       | closing, or read errors
-//       | corrupt on two reads                              | for kUnreadableTimeMax
+//       |                     success                       | closing
+//       | corrupt on two reads                              |
 //       '------------------> HALTED <-----------------------'
 //
 //    HALTED (is_halted_) is final: writes are dropped, and their callbacks are never called. Any
-//    other error stops the process. So does corruption if no callback is set for it.
+//    other error stops the process. So do read errors for kUnreadableTimeMax, and corruption if no
+//    callback is set for it.
 //
 // 2. The queue of batches, which the main thread fills.
 //
@@ -58,7 +59,6 @@
 #include "common/overload.h"
 #include "common/stop_process.h"
 #include "server/backend/lock_holders.h"
-#include "server/backend/sqlite/retrying_files.h"
 
 namespace quorate::backend {
 namespace {
@@ -100,6 +100,7 @@ constexpr std::size_t kRowsPerSlice = 2000;
 constexpr milliseconds kCheckpointSpread{300};
 // The pause between two attempts when another process holds the lock or the disk is full.
 constexpr milliseconds kRetryPause{500};
+constexpr milliseconds kUnreadableTimeMax{30'000};  // a network disk may be away for some seconds
 constexpr int kFailuresPerWarning = 20;
 
 std::size_t stored_bytes(const replica::BackendBatch& batch) {
@@ -330,9 +331,9 @@ void WriterThread::halt(const SqliteError& error) {
   const bool is_unreadable = error.cause() == SqliteError::Cause::unreadable;
   const std::string failed = is_unreadable ? "reading" : "writing";
   const Corruption found{.finding = failed + " the backend failed: " + error.what(),
-                         .is_confirmed = error.cause() == SqliteError::Cause::corrupt,
+                         .is_confirmed = true,
                          .stops_writes = true};
-  if (error.cause() == SqliteError::Cause::other || !on_corruption_) stop_process(found.finding);
+  if (error.cause() != SqliteError::Cause::corrupt || !on_corruption_) stop_process(found.finding);
   is_halted_ = true;
   vacuum_.discard_copy(error.what());
   log_.error("the backend is corrupt; writes to it have stopped", {{"error", error.what()}});

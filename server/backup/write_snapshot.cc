@@ -30,7 +30,7 @@ Result<Point> write_snapshot(const std::string& backend_path, const Origin& orig
   if (!ended) return ended.error();
   return point;
 } catch (const backend::SqliteError& error) {
-  return Error{Code::data_loss, std::string{"reading the backend failed: "} + error.what()};
+  return error.as_failed_read();
 }
 
 }  // namespace quorate::backup

@@ -18,8 +18,8 @@ class CorruptionError : public std::runtime_error {
   };
   enum class Evidence : std::uint8_t {
     confirmed,
-    // An I/O error, or a row that contradicts the index in memory. The files may be intact, so a
-    // repair verifies the backend before it moves anything.
+    // A row contradicts the index in memory. The files may be intact, so a repair verifies the
+    // backend before it moves anything.
     unconfirmed,
   };
   // what() is `finding`, followed by `advice`.

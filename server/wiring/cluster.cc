@@ -123,6 +123,7 @@ void Cluster::run_tasks() {
   backups_->tick(replica_);
   version_monitor_.tick();
   disk_monitor_.tick();
+  if (storage_.backend().has_failed_read()) step_down_.backend_is_unreadable();
   index_saver_.tick();
 }
 

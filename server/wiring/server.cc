@@ -310,11 +310,9 @@ int Server::run() {
     throw std::runtime_error{why ? *why : corruption->finding()};
   }
   if (why && parts_->cluster.is_corrupt()) throw datadir::CorruptionError{*why};
-  if (why && (corruption || parts_->storage.backend().has_failed_read())) {
+  if (why && corruption) {
     using datadir::CorruptionError;
-    throw CorruptionError{
-        *why, "", CorruptionError::Effect::fatal,
-        corruption ? corruption->evidence() : CorruptionError::Evidence::unconfirmed};
+    throw CorruptionError{*why, "", CorruptionError::Effect::fatal, corruption->evidence()};
   }
   if (why) throw std::runtime_error{*why};
   if (corruption && parts_->stop_signal == kForRepair) throw datadir::CorruptionError{*corruption};

@@ -125,6 +125,7 @@ process_tests = {
   'faults/beside' : {'timeout' : 300, 'suite' : ['slow', 'release']},
   'faults/directory_sync' : {},
   'faults/full_disk' : {'args' : with_ctl, 'timeout' : 300},
+  'faults/no_corruption' : {'args' : with_ctl},
   'faults/own_disk' : {'timeout' : 300},
   'faults/silent_network' : {'args' : with_ctl, 'timeout' : 180},
   'faults/stalled_disk' : {'args' : with_ctl},

@@ -54,7 +54,9 @@ void RowLoader::drop(std::span<const RowNumber> rows) {
 void RowLoader::sync() {
   drain();
   const int code = file_.sync();
-  if (code != SQLITE_OK) throw SqliteError{database_.path() + ": " + sqlite3_errstr(code)};
+  if (code == SQLITE_OK) return;
+  throw SqliteError{database_.path() + ": " + sqlite3_errstr(code),
+                    code == SQLITE_FULL ? SqliteError::Cause::full : SqliteError::Cause::other};
 }
 
 void RowLoader::finish() {

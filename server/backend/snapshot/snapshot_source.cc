@@ -19,7 +19,7 @@ auto guarded(Work&& work) -> decltype(work()) {
   try {
     return work();
   } catch (const SqliteError& error) {
-    return Error{Code::data_loss, std::string{"reading the backend failed: "} + error.what()};
+    return error.as_failed_read();
   }
 }
 

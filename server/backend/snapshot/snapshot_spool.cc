@@ -83,7 +83,7 @@ Status SnapshotSpool::make() {
     };
     return writer->write_to(take, kChunkBytes);
   } catch (const SqliteError& error) {
-    return Error{Code::data_loss, std::string{"reading the backend failed: "} + error.what()};
+    return error.as_failed_read();
   }
 }
 

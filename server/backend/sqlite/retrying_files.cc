@@ -1,5 +1,6 @@
 #include "server/backend/sqlite/retrying_files.h"
 
+#include <cerrno>
 #include <chrono>
 #include <cstddef>
 #include <thread>
@@ -19,8 +20,9 @@ thread_local std::uint64_t failed_read_count = 0;
 
 // SQLite allocates this behind the default VFS's file.
 struct RetryState {
-  sqlite3_io_methods methods;  // the file's own, except for xRead and xTruncate
+  sqlite3_io_methods methods;  // the file's own, except for xRead, xWrite and xTruncate
   decltype(sqlite3_io_methods::xRead) read;
+  decltype(sqlite3_io_methods::xWrite) write;
 };
 
 std::size_t retry_state_offset() {
@@ -44,14 +46,20 @@ int read_with_retries(sqlite3_file* file, void* into, int count, sqlite3_int64 a
   return SQLITE_IOERR_READ;
 }
 
+int write_within_quota(sqlite3_file* file, const void* bytes, int count, sqlite3_int64 at) {
+  const int code = retry_state(file).write(file, bytes, count, at);
+  return code == SQLITE_IOERR_WRITE && errno == EDQUOT ? SQLITE_FULL : code;
+}
+
 int open_with_retries(sqlite3_vfs* /*files*/, const char* name, sqlite3_file* file, int flags,
                       int* flags_out) {
   sqlite3_vfs* const system = sqlite3_vfs_find(nullptr);
   const int opened = system->xOpen(system, name, file, flags, flags_out);
   if (opened != SQLITE_OK || file->pMethods == nullptr) return opened;
   RetryState& state = retry_state(file);
-  state = {*file->pMethods, file->pMethods->xRead};
+  state = {*file->pMethods, file->pMethods->xRead, file->pMethods->xWrite};
   state.methods.xRead = read_with_retries;
+  state.methods.xWrite = write_within_quota;
   keep_write_ahead_nonempty(name, state.methods);
   file->pMethods = &state.methods;
   return SQLITE_OK;

@@ -3,16 +3,13 @@
 //
 // SQLite's own VFS turns EIO into SQLITE_IOERR_CORRUPTFS, which a statement then reports as
 // SQLITE_CORRUPT (unixRead() and sqlite3VdbeExec() in its source). A network disk that is away for
-// a moment would look like a corrupt file.
+// a moment would look like a corrupt file. It also takes only ENOSPC for a full disk, and EDQUOT
+// for an I/O error (unixWrite()).
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 
 namespace quorate::backend {
-
-// A network disk may be away for some seconds. A file counts as corrupt only after this time.
-inline constexpr std::chrono::seconds kUnreadableTimeMax{30};
 
 // The name of the VFS. Null if it could not be registered.
 [[nodiscard]] const char* retrying_files();

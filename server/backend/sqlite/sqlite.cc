@@ -37,11 +37,17 @@ SqliteError::Cause cause_of(int code) {
       return SqliteError::Cause::full;
     case SQLITE_CORRUPT:
     case SQLITE_NOTADB:
-    case SQLITE_CONSTRAINT:  // the file has a row that this server has yet to write
       return SqliteError::Cause::corrupt;
     default:
       return SqliteError::Cause::other;
   }
+}
+
+// No checksum covers the schema. A flipped bit there shows only as a table, a column or a primary
+// key that the file lacks. Any other error in a valid statement is the library's.
+bool is_about_schema(std::string_view error) {
+  return error.starts_with("no such table") || error.find("column") != std::string_view::npos ||
+         error.find("PRIMARY KEY") != std::string_view::npos;
 }
 
 }  // namespace
@@ -51,6 +57,19 @@ void set_up_sqlite() {
   if (!is_configured) throw SqliteError{"SQLite was built without threads"};
   static const bool is_hooked = use_held_directories() && use_short_read_ahead();
   if (!is_hooked) throw SqliteError{"the system calls of this SQLite cannot be replaced"};
+}
+
+// Without views or triggers, SQLite would even call an intact schema malformed.
+void check_sqlite_features() {
+  Database empty{":memory:", Database::Access::write};
+  const char* const needs =
+      "CREATE TABLE t (c); CREATE VIEW v AS SELECT c FROM t;"
+      "CREATE TRIGGER r AFTER DELETE ON t BEGIN SELECT 1; END;"
+      "SELECT 1 FROM dbstat, pragma_table_info('t')";
+  if (sqlite3_exec(empty.handle(), needs, nullptr, nullptr, nullptr) == SQLITE_OK) return;
+  throw SqliteError{std::string{"the library of SQLite "} + sqlite3_libversion() +
+                    " lacks a feature: " + sqlite3_errmsg(empty.handle()) +
+                    ". Use a build with SQLITE_ENABLE_DBSTAT_VTAB, and no SQLITE_OMIT option"};
 }
 
 std::recursive_mutex& Database::opening_mutex() {
@@ -180,12 +199,14 @@ SqliteError corruption_in(const Database& database, const std::string& what) {
   return SqliteError{database.path() + " is corrupt: " + what, SqliteError::Cause::corrupt};
 }
 
-// Our statements are valid, so "no such column" and its like mean that the schema has changed.
 Statement::Statement(Database& database, const char* sql) : database_{database} {
   const int code =
       sqlite3_prepare_v3(database.handle(), sql, -1, SQLITE_PREPARE_PERSISTENT, &handle_, nullptr);
-  if (code == SQLITE_ERROR) throw corruption_in(database, sqlite3_errmsg(database.handle()));
-  if (code != SQLITE_OK) database.refuse();
+  if (code == SQLITE_OK) return;
+  const std::string error = sqlite3_errmsg(database.handle());
+  if (code != SQLITE_ERROR || !is_about_schema(error)) database.refuse();
+  check_sqlite_features();  // the missing table may be one of the library's
+  throw corruption_in(database, error);
 }
 
 Statement::~Statement() {

@@ -20,6 +20,8 @@ namespace quorate::backend {
 
 // Call before any SQLite function that needs no connection.
 void set_up_sqlite();
+// Throws SqliteError if the library was built without a feature that the backend needs.
+void check_sqlite_features();
 
 class VirtualFile;
 

@@ -5,6 +5,8 @@
 #include <stdexcept>
 #include <string>
 
+#include "common/result.h"
+
 namespace quorate::backend {
 
 // The message is the file's name, followed by SQLite's error text.
@@ -21,6 +23,12 @@ class SqliteError : public std::runtime_error {
       : std::runtime_error{message}, cause_{cause} {}
 
   [[nodiscard]] Cause cause() const { return cause_; }
+  // For a client whose read has failed.
+  [[nodiscard]] Error as_failed_read() const {
+    const bool is_lost = cause_ == Cause::corrupt || cause_ == Cause::unreadable;
+    return {is_lost ? Code::data_loss : Code::unavailable,
+            std::string{"reading the backend failed: "} + what()};
+  }
 
  private:
   Cause cause_;

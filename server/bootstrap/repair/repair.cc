@@ -141,7 +141,8 @@ bool is_confirmed(const Context& context, const datadir::CorruptionError& corrup
   context.log.warn("verifying the backend before a repair", {{"finding", corruption.finding()}});
   const std::atomic<bool> is_cancelled = false;
   const backend::Verification found = backend::verify_file(context.place.backend, is_cancelled);
-  if (found.outcome != backend::Verification::Outcome::unknown) return found.has_failed();
+  if (found.outcome == backend::Verification::Outcome::corrupt) return true;
+  if (found.outcome == backend::Verification::Outcome::intact) return false;
   throw std::runtime_error{
       corruption.finding() +
       ". --auto-repair will not repair this member: its backend cannot be verified: " +

@@ -147,9 +147,7 @@ std::string finding_in(const backend::SqliteError& error, const fs::path& copy) 
 
 // `copy` is a copy of `backend`, which errors name.
 Result<LoneBackend> check_lone_backend(const fs::path& backend, const fs::path& copy) try {
-  if (const Status sound = check_structure(copy); !sound) {
-    return unsound_backend(backend, sound.error().message);
-  }
+  check_structure(copy);
   const bool is_consistent = is_of_one_moment(copy);
   if (!is_consistent) accept_mixed_moments(copy);
   const auto applied = load_without_log(copy);

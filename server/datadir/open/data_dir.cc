@@ -54,17 +54,14 @@ namespace {
   throw CorruptionError{message, kReplaceAdvice};
 }
 
-// Replacing the member does not help with a full disk or a lock, so these errors get no advice.
+// Replacing the member does not help with a full disk, a lock, a permission or a lack of resources,
+// so these errors get no advice.
 [[noreturn]] void refuse_backend(const backend::SqliteError& error) {
-  if (error.cause() == backend::SqliteError::Cause::other) refuse_files(error.what());
-  if (error.cause() == backend::SqliteError::Cause::corrupt) {
-    throw CorruptionError{error.what(),
-                          std::string{kReplaceAdvice} +
-                              ". docs/recovery.md explains how to recover without a backup"};
-  }
-  if (error.cause() != backend::SqliteError::Cause::unreadable) throw error;
-  throw CorruptionError{error.what(), kReplaceAdvice, CorruptionError::Effect::fatal,
-                        CorruptionError::Evidence::unconfirmed};
+  if (error.cause() == backend::SqliteError::Cause::unreadable) refuse_files(error.what());
+  if (error.cause() != backend::SqliteError::Cause::corrupt) throw error;
+  throw CorruptionError{
+      error.what(),
+      std::string{kReplaceAdvice} + ". docs/recovery.md explains how to recover without a backup"};
 }
 
 void make_dir(const fs::path& dir, const Log& log) {
@@ -511,13 +508,15 @@ replica::Restored restored_of(backend::Loaded loaded, backend::Backend& backend,
 
 DataDir open_data_dir(const Settings& settings, Executor& executor, const Clock& clock,
                       const Log& log) {
+  backend::check_sqlite_features();
   try {
     return Opening{settings, executor, clock, log}.open();
   } catch (const backend::SqliteError& error) {
     // SQLite says only "disk I/O error" or "unable to open database file".
     using Cause = backend::SqliteError::Cause;
-    if ((error.cause() == Cause::full || error.cause() == Cause::other) &&
-        is_disk_exhausted(Descriptor::open(settings.layout.member, O_PATH).get())) {
+    if (error.cause() == Cause::full ||
+        (error.cause() == Cause::other &&
+         is_disk_exhausted(Descriptor::open(settings.layout.member, O_PATH).get()))) {
       refuse(std::string{error.what()} + ". Its disk is full: free a few MB, and start again");
     }
     refuse_backend(error);

@@ -7,15 +7,13 @@
 #include "server/backend/sqlite/sqlite.h"
 #include "server/backend/tables/manifest.h"
 #include "server/backend/tables/row_tally.h"
+#include "server/backend/verification.h"
 
 namespace quorate::datadir {
 
-Status check_structure(const std::filesystem::path& backend) {
+void check_structure(const std::filesystem::path& backend) {
   backend::Database database{backend.string(), backend::Database::Access::read};
-  std::string found = database.text("PRAGMA integrity_check(1)");
-  if (found == "ok") return {};
-  std::ranges::replace(found, '\n', ' ');
-  return Error{Code::data_loss, "SQLite's integrity check reports: " + found};
+  backend::run_integrity_check(database, "PRAGMA integrity_check(1)");
 }
 
 bool is_of_one_moment(const std::filesystem::path& backend) {

@@ -9,8 +9,8 @@
 
 namespace quorate::datadir {
 
-// Runs SQLite's check of the file's structure. The error says what is corrupt.
-Status check_structure(const std::filesystem::path& backend);
+// Runs SQLite's check of the file's structure.
+void check_structure(const std::filesystem::path& backend);
 
 // False if the applied index, the leases, the users or the like contradict the manifest
 // (server/backend/tables/manifest.h).

@@ -49,6 +49,7 @@ Result<SnapshotFile> SnapshotFile::open(const std::filesystem::path& path, HashC
     return Error{Code::data_loss, "snapshot missing hash but --skip-hash-check=false"};
   }
   auto file = boltfile::File::open(path);
+  if (!file && file.error().code != Code::data_loss) return file.error();
   if (!file) {
     // If the file is corrupt, a wrong hash is the more useful error.
     const Status sound = check == HashCheck::on ? out.check_hash() : Status{};

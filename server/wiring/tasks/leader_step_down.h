@@ -37,8 +37,12 @@ class LeaderStepDown {
   // Call from time to time. `log_waits` is how long the WAL's disk has had pending writes without
   // finishing one. A full disk refuses puts: see docs/limits.md.
   void look_at_disk(std::chrono::nanoseconds log_waits, bool is_full);
-  // Call from time to time while the backend is corrupt: this member can send no snapshot.
+  // Call from time to time while the backend is corrupt or unreadable: this member can send no
+  // snapshot.
   void backend_is_corrupt();
+  void backend_is_unreadable() {
+    give_way("the backend cannot be read; transferring leadership", {});
+  }
   // Call at each tick, on followers too.
   void look_at_links(const peer::Transport& transport);
 

@@ -249,6 +249,19 @@ class FlippedBit(MemberCase):
         wait_for("it is ready", member.is_ready)
         self.assertIn("is healthy", ctl(*status).stdout)
 
+    def test_a_leader_whose_reads_fail_gives_way_and_keeps_its_files(self):
+        members = self.cluster("abc", "--auto-repair")
+        broken = members[0]
+        broken.put_megabytes(6)
+        broken.stop()
+        broken.start()
+        lead(broken, members)
+        with self.failing_reads(broken):
+            self.assertRaisesRegex(Wrong, "disk I/O error", broken.ask, "maintenance/hashkv", {})
+            broken.await_line("the backend cannot be read; transferring leadership")
+        wait_for("it is ready", broken.is_ready)
+        self.assertNotRegex(broken.log(), "damaged|is corrupt")
+
     def test_a_server_outlasts_read_errors(self):
         member = self.single()
         revision = member.put_megabytes(6)  # more than the writer's cache holds

@@ -3,6 +3,7 @@ accepts puts as soon as there is space. Meanwhile `status` reports the disk."""
 
 import os
 import shutil
+from pathlib import Path
 from signal import SIGKILL, SIGTERM
 
 from support.cases.small_disk import (SmallDiskCase, await_reserve, fill, give_space_back, main,
@@ -11,6 +12,7 @@ from support.cluster import form
 from support.ctl import findings_at
 from support.encoding import b64
 from support.member import MEGABYTE
+from support.preload import build_library, preloading
 from support.waiting import Wrong, paused, wait_for
 
 VALUE = "v" * 100_000
@@ -123,6 +125,25 @@ class Ext4(Tmpfs):
 
 class Xfs(Tmpfs):
     file_system = "xfs"
+
+
+class UserQuota(SmallDiskCase):
+    def test_the_server_outlasts_a_used_up_quota_and_restarts(self):
+        member, = form([self.on_disk("a", 100, f"--wal-segment-bytes={4 * MEGABYTE}")])
+        member.environment = preloading(
+            build_library(Path(__file__).with_name("disk_quota.c"), self.directory))
+        member.start().put("k0", VALUE)
+        await_reserve(member)
+        member.stop()
+        fill(member)
+        self.assertEqual(member.start().get("k0"), VALUE)
+        fill(member)
+        member.put("k1", VALUE)
+        member.ask("kv/deleterange", {"key": b64("k0")})
+        member.await_line("no disk space for the backend")
+        self.assertEqual([member.get("k0"), member.get("k1")], [None, VALUE])
+        give_space_back(member)
+        member.await_line("the backend is writable again")
 
 
 class UnknownSize(SmallDiskCase):

@@ -232,6 +232,6 @@ TEST_CASE("a table that cannot be read is an error of the stream") {
   const auto stream = f.file.open_snapshot();
   const auto chunk = f.next(*stream);
   REQUIRE_FALSE(chunk.has_value());
-  CHECK(chunk.error().code == Code::data_loss);
+  CHECK(chunk.error().code == Code::unavailable);
   std::filesystem::rename(f.path + "x", f.path);
 }

@@ -320,10 +320,9 @@ TEST_CASE_FIXTURE(FilledBackend, "an I/O error is not corruption") {
     }
     CHECK(cause == SqliteError::Cause::unreadable);
   }
-  SUBCASE("a verification outlasts it") {
-    const FailingReads failing{12};
-    CHECK(verify().outcome == Outcome::intact);
-    CHECK(FailingReads::left() == 0);
+  SUBCASE("a verification proves nothing while reads fail") {
+    const FailingReads failing{100};
+    CHECK(verify().outcome == Outcome::unreadable);
   }
 }
 

@@ -72,7 +72,7 @@ TEST_CASE("an unreadable backend leaves nothing in the spool or the bucket") {
   const FakeClock clock{day(1)};
   SnapshotUpload upload{settings, bucket.folder, clock, b.is_cancelled};
   const auto sent = upload.send({.history = kHistory}, Trigger::schedule, [](const Stored&) {});
-  CHECK(sent.error().code == Code::data_loss);
+  CHECK(sent.error().code == Code::unavailable);
   CHECK(b.names().empty());
   CHECK(bucket.server.requests().empty());
 }

@@ -50,4 +50,10 @@ ACCEPTED: dict[tuple[str, str], str] = {
         "v2_cluster/DELETE /v2/members/ [Content-Type: application/json]",
         "v2_recorded/DELETE /v2/members",
     )},
+    ("tests", "ui_login Login.test_a_user_sees_only_its_own_changes_roles_and_leases"):
+        "the test ended a login by setting the same password",
+    ("tests", "ui_login Login.test_an_edit_outlasts_the_end_of_the_token"):
+        "the test ended a login by setting the same password",
+    ("tests", "ui_login Login.test_the_next_user_gets_nothing_of_the_last"):
+        "the test ended a login by setting the same password",
 }

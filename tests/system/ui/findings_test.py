@@ -30,6 +30,11 @@ def certificate(left):
     return {"certificates": [{"purpose": "peer", "subject": "a", "not_after": NOW + left}]}
 
 
+def gaps(percent_in_use, **more):
+    return {"quota": 10**8, "db_size_in_use": percent_in_use * 10**6, "db_gap_bytes": 2 * 10**7,
+            **more}
+
+
 def up(seconds):
     return {"uptime_seconds": seconds}
 
@@ -61,6 +66,10 @@ CASES = [
     (certificate(-1), "warning", "expired"),
     ({"db_size_in_use": 799}, "healthy"),
     ({"db_size_in_use": 800}, "warning", "quota"),
+    (gaps(99), "healthy"),
+    (gaps(100), "warning", "quota"),
+    (gaps(80, repack_obstacle="a link"), "warning", "a cannot repack its backend: a link"),
+    (gaps(30, repack_obstacle="a link", a={"disk_full": True}), "warning", "a is full", "repack"),
     ({"db_size_in_use": 1000, "alarms": [{"memberID": 1, "alarm": "NOSPACE"}]}, "failing",
      "NOSPACE"),
     ({"alarms": [{"memberID": 2, "alarm": "CORRUPT"}]}, "failing", "CORRUPT"),
@@ -107,7 +116,7 @@ class Findings(ConsoleCase):
                    for each, number in IDS.items()]
         own = {field: self.case[field] for field in self.case.keys() - IDS if name == "a"}
         return self.response_type(header={"cluster_id": 1, "member_id": IDS[name]}, members=members,
-                                  leader=1, quota=1000, time=NOW, **up(DAY) | own)
+                                  leader=1, time=NOW, **{"quota": 1000} | up(DAY) | own)
 
     def status(self):
         done = run_ctl(f"--endpoints={self.urls['a']}", "--command-timeout=30s", "status", "-w",

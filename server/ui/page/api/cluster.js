@@ -59,6 +59,8 @@ export async function readOverview() {
     compactRevision: number(response.compact_revision),
     bytes: number(response.db_size),
     bytesInUse: number(response.db_size_in_use),
+    gapBytes: number(response.db_gap_bytes),
+    repackObstacle: String(response.repack_obstacle ?? ''),
     quota: number(response.quota),
     compactsBySize: Boolean(response.compacts_by_size),
     keys: number(response.keys),

@@ -136,7 +136,7 @@ function* ofAudit({auditLinesLost}) {
 }
 
 /** @param {Overview} overview */
-function* ofSpace({alarms, members, bytesInUse, quota, compactsBySize}) {
+function* ofSpace({alarms, members, bytesInUse, gapBytes, quota, compactsBySize}) {
   for (const {memberId, alarm} of alarms) {
     const name = members.find(({id}) => id === memberId)?.name ?? hexId(memberId);
     yield bad(`Alarm ${alarm} on ${name}`, alarm === 'NOSPACE' ?
@@ -144,11 +144,21 @@ function* ofSpace({alarms, members, bytesInUse, quota, compactsBySize}) {
       'Its data differs from that of the others. Replace it, and run “quoratectl alarm disarm”.');
   }
   const hasAlarm = alarms.some(({alarm}) => alarm === 'NOSPACE');
-  if (!hasAlarm && quota > 0 && bytesInUse >= quota * QUOTA_SHARE_MAX) {
-    yield warning(`The data takes ${size(bytesInUse)} of the quota of ${size(quota)}`,
+  // The quota ignores gaps that are worth a repack (server/backend_port/repack_rule.h).
+  const charged = bytesInUse - (gapBytes >= Math.max(bytesInUse / 50, 65536) ? gapBytes : 0);
+  if (!hasAlarm && quota > 0 && charged >= quota * QUOTA_SHARE_MAX) {
+    yield warning(`The data takes ${size(charged)} of the quota of ${size(quota)}`,
       compactsBySize ? 'If that lasts, “quoratectl status” tells whether live data is the cause.' :
         'Delete keys and compact the history, or raise --quota-backend-bytes.');
   }
+}
+
+/** @param {Overview} overview */
+function* ofRepack({self, repackObstacle, bytesInUse, gapBytes, quota}) {
+  const isNearQuota = quota > 0 && bytesInUse >= quota * QUOTA_SHARE_MAX;
+  if (!self || !repackObstacle || !(isNearQuota || self.isDiskFull)) return;
+  yield warning(`${self.name} cannot repack its backend: ${repackObstacle}`,
+    `A repack would free ${size(gapBytes)}. The member keeps trying.`);
 }
 
 /** @param {Overview} overview */
@@ -196,7 +206,7 @@ function* ofCertificates({certificates, time}) {
 
 /** @param {Overview} overview  @returns {Finding[]} the worst first; without outOfService() */
 export const findings = (overview) =>
-  [ofSpace, ofMembers, ofLinks, ofDisks, ofClients, ofSetup, ofBackups, ofBucket, ofAudit,
-    ofCertificates]
+  [ofSpace, ofMembers, ofLinks, ofDisks, ofRepack, ofClients, ofSetup, ofBackups, ofBucket,
+    ofAudit, ofCertificates]
     .flatMap((check) => [...check(overview)])
     .sort((a, b) => a.level.localeCompare(b.level));

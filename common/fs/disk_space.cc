@@ -17,7 +17,7 @@ std::optional<DiskSpace> space_of(const struct ::statvfs& disk) {
   const std::uint64_t size = std::uint64_t{disk.f_blocks} * disk.f_frsize;
   if (size == 0) return std::nullopt;
   return DiskSpace{std::uint64_t{disk.f_bavail} * disk.f_frsize,
-                   std::min(kKeptMax, size / kKeptShare)};
+                   std::min(kKeptMax, size / kKeptShare), size};
 }
 
 }  // namespace

@@ -12,6 +12,7 @@ struct DiskSpace {
   // Reserved, so that deletes, compactions and the WAL itself still succeed: the size of two WAL
   // segments, but at most a quarter of the disk.
   std::uint64_t kept_bytes = 0;
+  std::uint64_t total_bytes = 0;
 
   // The space that is available for data.
   [[nodiscard]] std::uint64_t bytes() const {

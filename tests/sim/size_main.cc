@@ -1,7 +1,7 @@
 // Simulates --auto-compaction-mode=size: the real index, walk and rule, with a model of the backend
 // and of the cluster. Writes go on between a measurement and its compaction. A leader may fall at
 // any step, and its compaction may be lost, or arrive after its successor's. In the later
-// phases, the memory or the disk runs out before the quota.
+// phases, the memory or the disk runs out before the quota, and another program fills the disk.
 #include <algorithm>
 #include <deque>
 #include <map>
@@ -51,8 +51,10 @@ class World {
     for (int phase = 0; phase < 8; ++phase) run_phase(draw_load());
     require(compactions_ > 0, "ten quotas were written without a compaction");
     run_within(Limit::memory, memory_limit_, rng_.between(200'000, 600'000));
-    run_within(Limit::disk, disk_limit_, rng_.between(kQuota / 2, kQuota));
-    keep_history_on_a_foreign_full_disk();
+    const std::int64_t disk_limit = rng_.between(kQuota / 2, kQuota);
+    file_system_bytes_ = disk_limit * rng_.between(4, 8) / 3;
+    run_within(Limit::disk, disk_limit_, disk_limit);
+    for (int round = 0; round < 6; ++round) run_beside_foreign_writer();
     fill_with_live_data();
   }
 
@@ -107,11 +109,26 @@ class World {
     setting = LimitUse::kUnlimited;
   }
 
-  void keep_history_on_a_foreign_full_disk() {
+  // Another program takes the free space and then the reserve, by small steps or in leaps. It also
+  // takes all that a compaction frees.
+  void run_beside_foreign_writer() {
     start_afresh();
-    while (used_bytes_ < kQuota / 2) put("state", 20'000);
-    disk_limit_ = -rng_.between(kQuota / 8, kQuota);
-    require(step() && proposals_.empty(), "history was dropped for another program's files");
+    for (std::int64_t left = rng_.between(0, 50); left > 0; --left) put(new_key(), 20'000);
+    const std::int64_t filled_bytes = used_bytes_ + rng_.between(kQuota / 8, kQuota / 2);
+    while (used_bytes_ < filled_bytes) put("state", 20'000);
+    const std::int64_t history_bytes = used_bytes_ - live_bytes_;
+    file_system_bytes_ = used_bytes_ << rng_.between(1, 6);
+    const std::int64_t reserve_bytes = file_system_bytes_ / 4;
+    const std::int64_t leap_bytes = file_system_bytes_ >> rng_.between(3, 10);
+    disk_limit_ = file_system_bytes_ - reserve_bytes;
+    const auto free_bytes = [&] { return disk_limit_ + reserve_bytes - used_bytes_; };
+    while (free_bytes() > 0 || !proposals_.empty()) {
+      disk_limit_ -= std::min(rng_.between(1, leap_bytes), free_bytes());
+      require(step(), "history has raised NOSPACE");
+    }
+    const std::int64_t kept_bytes = used_bytes_ - live_bytes_;
+    require(kept_bytes >= std::min(history_bytes, file_system_bytes_ / 32),
+            "history was dropped for another program's files");
     disk_limit_ = LimitUse::kUnlimited;
   }
 
@@ -233,7 +250,8 @@ class World {
   [[nodiscard]] StoreUse use() const {
     return {.quota = {kQuota, used_bytes_, wanted_bytes_},
             .memory = {memory_limit_, static_cast<std::int64_t>(index_.memory_bytes())},
-            .disk = {disk_limit_, used_bytes_}};
+            .disk = {disk_limit_, used_bytes_},
+            .file_system_bytes = file_system_bytes_};
   }
 
   [[nodiscard]] replica::MeasuredHistory measure() const {
@@ -293,6 +311,7 @@ class World {
   std::int64_t wanted_bytes_ = 0;  // by the write that waits
   std::int64_t memory_limit_ = LimitUse::kUnlimited;
   std::int64_t disk_limit_ = LimitUse::kUnlimited;
+  std::int64_t file_system_bytes_ = 0;
   StoreUse measured_;  // when the leader last found nothing to do
   std::deque<Proposal> proposals_;
   bool is_proposing_ = false;  // the present leader

@@ -187,7 +187,8 @@ StoreUse Quota::use() const {
                              v2.bytes() + v2.size() * sizeof(v2store::Node);
   StoreUse use{.memory = {core_.config.index_bytes_max, static_cast<std::int64_t>(memory)},
                .disk = {disk_limit_, size.used_bytes},
-               .gap_bytes = size.gap_bytes - excused_gap_bytes()};
+               .gap_bytes = size.gap_bytes - excused_gap_bytes(),
+               .file_system_bytes = file_system_bytes_};
   if (core_.config.quota_bytes >= 0) use.quota = {core_.config.quota_bytes, v3_bytes()};
   // The first write may wait only for the disk.
   if (is_awaited() && !waiting_.front().is_admitted &&

@@ -58,8 +58,11 @@ class Quota {
   // Sets the usable disk space; called about once a second. Deletes and compactions go on even when
   // the space is used up.
   void set_disk_space(std::uint64_t bytes);
-  // Sets the size to which the backend can grow on its disk.
-  void set_disk_limit(std::int64_t bytes) { disk_limit_ = bytes; }
+  // Sets the size to which the backend can grow on its disk, and the size of that disk.
+  void set_disk_limit(std::int64_t bytes, std::int64_t file_system_bytes) {
+    disk_limit_ = bytes;
+    file_system_bytes_ = file_system_bytes;
+  }
   [[nodiscard]] bool is_disk_full() const { return disk_space_ == 0; }
   // Reserves disk space for a request. If there is too little, reserves nothing and returns false.
   [[nodiscard]] bool take_disk_space(std::uint64_t cost);
@@ -87,6 +90,7 @@ class Quota {
   std::uint64_t disk_space_ = std::numeric_limits<std::uint64_t>::max();
   std::uint64_t measured_disk_space_ = disk_space_;  // before any reservation
   std::int64_t disk_limit_ = LimitUse::kUnlimited;
+  std::int64_t file_system_bytes_ = 0;
 };
 
 }  // namespace quorate::replica

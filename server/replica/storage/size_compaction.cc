@@ -14,10 +14,12 @@ namespace {
 // A sample can miss rare large values, but hardly so many that the history is this many times its
 // estimate: the sample's rows together are about as large as the largest value.
 constexpr std::int64_t kSampleErrorMax = 4;
+constexpr std::int64_t kHistoryShare = 8;
 
-// 1 or more if the store is nearly full.
+// 1 or more if the store is nearly full. A disk that is mostly taken by others limits no history.
 double fullness(const StoreUse& store, Limit limit) {
   const LimitUse& use = store.of(limit);
+  if (limit == Limit::disk && use.limit_bytes < store.file_system_bytes / kHistoryShare) return 0;
   const double share = limit == Limit::quota ? kFullShare : 0.5;
   return static_cast<double>(use.used_bytes + use.wanted_bytes) /
          (share * static_cast<double>(std::max<std::int64_t>(use.limit_bytes, 1)));
@@ -40,8 +42,10 @@ bool can_relieve(const StoreUse& store, Limit limit, const MeasuredHistory& hist
   const LimitUse& use = store.of(limit);
   if (limit == Limit::quota) return use.wanted_bytes < quota_capacity(store, history);
   // No write is refused for memory. So the history must stay bounded beside any number of keys.
-  if (limit == Limit::memory) return history.in_memory.bytes() >= use.limit_bytes / 8;
-  return history.in_file.bytes() >= kDiskSpaceMin - std::min<std::int64_t>(use.free_bytes(), 0);
+  if (limit == Limit::memory) return history.in_memory.bytes() >= use.limit_bytes / kHistoryShare;
+  const std::int64_t live = use.used_bytes - history.in_file.bytes();
+  return std::min(history.in_file.bytes(), use.limit_bytes - live) >=
+         (store.file_system_bytes - live) / kHistoryShare;
 }
 
 // The revision at which this limit wants a compaction. It may be the one after the newest.

@@ -13,6 +13,8 @@
 //
 // So each compaction adds at least half to the free space, and none runs for nothing. Memory and
 // disk keep more free than the quota, because a member that receives a snapshot holds two stores.
+// They take the history only if it is an eighth of the memory budget, or of the file system less
+// the live data. Otherwise something else causes the shortage, and the whole cluster would pay.
 //
 // One revision may hold most of the history, as a large delete does. That is when people need
 // `undo`. So a compaction that would keep less than half of its share stops before that revision.
@@ -52,7 +54,8 @@ struct StoreUse {
   LimitUse quota{};
   LimitUse memory{};
   LimitUse disk{};
-  std::int64_t gap_bytes = 0;  // the part of quota.used_bytes that a repack would free
+  std::int64_t gap_bytes = 0;          // the part of quota.used_bytes that a repack would free
+  std::int64_t file_system_bytes = 0;  // the size of the disk, with other programs' files
 
   [[nodiscard]] const LimitUse& of(Limit limit) const;
   // True if a compaction is due for this limit, provided that enough of the store is history.

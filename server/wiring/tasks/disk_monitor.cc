@@ -43,6 +43,7 @@ struct DiskMonitor::Space {
   std::uint64_t for_puts = kUnknownFreeBytes;
   // The size that the backend can reach on its own disk. No compaction helps a separate WAL disk.
   std::int64_t backend_limit = replica::LimitUse::kUnlimited;
+  std::int64_t file_system_bytes = 0;  // of that disk
 };
 
 DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
@@ -65,6 +66,8 @@ DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
     const auto free = std::min<std::uint64_t>(disk->free_bytes, replica::LimitUse::kUnlimited);
     space.backend_limit = size.used_bytes + static_cast<std::int64_t>(free + returning_bytes) -
                           static_cast<std::int64_t>(disk->kept_bytes);
+    space.file_system_bytes = static_cast<std::int64_t>(
+        std::min<std::uint64_t>(disk->total_bytes, replica::LimitUse::kUnlimited));
   }
   return space;
 }
@@ -116,7 +119,8 @@ void DiskMonitor::measured(const Space& space) {
   replica_.quota().set_disk_space(is_full ? 0 : free_bytes);
   // History is dropped for this limit, so two readings must agree.
   const std::int64_t earlier_limit = std::exchange(last_backend_limit_, space.backend_limit);
-  replica_.quota().set_disk_limit(std::max(earlier_limit, space.backend_limit));
+  replica_.quota().set_disk_limit(std::max(earlier_limit, space.backend_limit),
+                                  space.file_system_bytes);
   wal_.set_free_bytes(space.for_wal);
   if (is_full) step_down_.look_at_disk(wal_.waits(), is_full);
   if (is_full == std::exchange(is_full_, is_full)) return;

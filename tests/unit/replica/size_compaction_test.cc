@@ -35,8 +35,9 @@ std::int64_t compacts_at(std::int64_t live, std::int64_t history, std::int64_t w
 constexpr std::int64_t kMegabyte = 1'000'000;
 
 // The megabytes of history that one limit of 100 MB drops.
-std::int64_t dropped_for(LimitUse StoreUse::*limit, std::int64_t live, std::int64_t history) {
-  StoreUse use;
+std::int64_t dropped_for(LimitUse StoreUse::*limit, std::int64_t live, std::int64_t history,
+                         std::int64_t file_system = 130) {
+  StoreUse use{.file_system_bytes = file_system * kMegabyte};
   use.*limit = {100 * kMegabyte, (live + history) * kMegabyte};
   const HistorySizes sizes = even_history(history, kMegabyte);
   return decide_by_size(use, {sizes, sizes}).compact_at.value_or(Revision{1}).value() - 1;
@@ -117,6 +118,14 @@ TEST_CASE("history stays if dropping it cannot relieve the memory or the disk") 
   CHECK(dropped_for(&StoreUse::memory, 110, 14) == 7);  // or it would grow without a bound
 }
 
+TEST_CASE("history yields to a disk only if it is an eighth of what live data leaves there") {
+  CHECK(dropped_for(&StoreUse::disk, 0, 60, 480) == 30);
+  CHECK(dropped_for(&StoreUse::disk, 0, 60, 481) == 0);
+  CHECK(dropped_for(&StoreUse::disk, 80, 10, 160) == 5);
+  CHECK(dropped_for(&StoreUse::disk, 80, 10, 161) == 0);
+  CHECK(dropped_for(&StoreUse::disk, 95, 60, 480) == 0);  // only 5 MB of it could stay
+}
+
 TEST_CASE("the tightest limit is the first at which a compaction is due") {
   const auto mb = [](std::int64_t limit, std::int64_t used) {
     return LimitUse{limit * kMegabyte, used * kMegabyte};
@@ -124,7 +133,9 @@ TEST_CASE("the tightest limit is the first at which a compaction is due") {
   CHECK(StoreUse{mb(100, 60), mb(100, 30), mb(200, 60)}.tightest() == Limit::quota);
   CHECK(StoreUse{mb(100, 60), mb(100, 45), mb(200, 60)}.tightest() == Limit::memory);
   CHECK(StoreUse{mb(100, 60), mb(100, 30), mb(140, 60)}.tightest() == Limit::disk);
-  CHECK(StoreUse{mb(100, 60), mb(100, 30), mb(-5, 60)}.tightest() == Limit::disk);
+  CHECK(StoreUse{mb(100, 60), mb(100, 30), mb(50, 60)}.tightest() == Limit::disk);
+  const StoreUse crowded{mb(100, 60), mb(100, 30), mb(50, 60), 0, 1000 * kMegabyte};
+  CHECK(crowded.tightest() == Limit::quota);
   const StoreUse empty{mb(2000, 0), {100 * kMegabyte, 200}, {9000 * kMegabyte, 65'536}};
   CHECK(empty.tightest() == Limit::quota);
 }

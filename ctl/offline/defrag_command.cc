@@ -38,7 +38,7 @@ class Defrag final : public Command {
 Outcome<> defrag_directory(const std::string& data_dir, Invocation& invocation) {
   const Log log = make_error_log(invocation.err);
   log.info("defragmenting", {{"data-dir", data_dir}});
-  if (const Status done = datadir::defragment({data_dir, ""}); !done) {
+  if (const Status done = datadir::defragment({data_dir, ""}, log); !done) {
     std::error_code ignored;
     const bool is_of_etcd = done.error().code == Code::not_found &&
                             std::filesystem::exists(data_dir + "/member/snap/db", ignored);

@@ -20,8 +20,6 @@ constexpr int kCopyBackoff = 10;
 constexpr int kCopyBackoffDoublingsMax = 4;
 // The pause between two attempts in the grace period. A batch may have to wait for it.
 constexpr std::chrono::milliseconds kObstaclePause{10};
-// Even a request rewrites no file for less.
-constexpr std::int64_t kRequestedGapBytesMin = 32 << 10;
 constexpr const char* kNoSpaceForCopy = "the disk has no space for a copy of the live data";
 constexpr const char* kScanRunning = "a snapshot or a verification is reading the file";
 
@@ -37,7 +35,6 @@ Vacuum::Vacuum(BackendFile& file, Log log, std::chrono::milliseconds grace_perio
 void Vacuum::begin(Trigger trigger, std::int64_t kept_bytes) {
   if (trigger == Trigger::request) file_.writer().measure_gaps();
   const replica::BackendSize size = file_.writer().size();
-  begun_bytes_ = size.allocated_bytes;
   left_bytes_ = unused_bytes(size) - kept_bytes;
   kept_bytes_ = kept_bytes;
   trigger_ = trigger;
@@ -45,8 +42,9 @@ void Vacuum::begin(Trigger trigger, std::int64_t kept_bytes) {
   if (trigger != Trigger::request) return;
   next_copy_ = {};
   blocked_since_.reset();
-  if (size.gap_bytes < kRequestedGapBytesMin) return;
-  repack_ = has_worthwhile_gaps(size) ? Repack::required : Repack::optional;
+  warned_reason_.clear();
+  if (!has_worthwhile_gaps(size)) return;
+  begin_repack();
   if (copy_ && !copy_->is_packed()) copy_.reset();
 }
 
@@ -61,7 +59,7 @@ Result<Vacuum::Next> Vacuum::step() {
 
 // Free pages return in place while a repack cannot go on. That may make space for its copy.
 Result<Vacuum::Next> Vacuum::shrink(const replica::BackendSize& size) {
-  if (repack_ == Repack::required && !copy_ && !has_worthwhile_gaps(size)) end_repack();
+  if (is_repacking() && !copy_ && !has_worthwhile_gaps(size)) end_repack();
   const std::int64_t surplus_bytes = std::min(left_bytes_, unused_bytes(size) - kept_bytes_);
   if (surplus_bytes <= 0 && !is_repacking()) return Next::done;
   if (copy_ || is_repacking() || prefers_copy(size, surplus_bytes)) begin_or_keep_copy(size);
@@ -69,7 +67,6 @@ Result<Vacuum::Next> Vacuum::shrink(const replica::BackendSize& size) {
     Result<Next> copied = advance_copy();
     if (!copied || *copied == Next::step) return copied;
   }
-  if (repack_ == Repack::optional) end_repack();
   if (surplus_bytes <= 0) return Next::done;
   if (trigger_ == Trigger::automatic && file_.writer().has_long_reader()) return Next::wait;
   if (!file_.writer().try_vacuum_slice()) {
@@ -82,52 +79,53 @@ Result<Vacuum::Next> Vacuum::shrink(const replica::BackendSize& size) {
 
 // No step can return more space now. Most obstacles pass soon, and writes may wait for the space.
 // So the attempts follow each other quickly during the grace period.
-Result<Vacuum::Next> Vacuum::conclude(Next next) {
+//
+// A request waits for this process's own readers, which are known to finish. Any other obstacle may
+// stay for good, so the request succeeds without the repack. No write fails for that, because such
+// gaps do not count against the quota (Quota::excused_gap_bytes).
+Vacuum::Next Vacuum::conclude(Next next) {
   if (next == Next::done) left_bytes_ = 0;
   if (next == Next::done && !is_repacking()) copy_.reset();
-  const bool is_held = trigger_ == Trigger::request && !try_truncate();
-  if (!is_held && !is_repacking()) {
-    if (next == Next::done && std::chrono::steady_clock::now() >= next_copy_) obstacle_.clear();
+  const Time now = std::chrono::steady_clock::now();
+  const bool is_request = trigger_ == Trigger::request;
+  const std::string_view reader = is_request ? truncate_file() : "";
+  if (!is_repacking() && reader.empty()) {
+    if (next == Next::done && now >= next_copy_) warned_reason_.clear();
     blocked_since_.reset();
     trigger_ = Trigger::automatic;
     return next;
   }
-  if (!blocked_since_) blocked_since_ = std::chrono::steady_clock::now();
-  if (is_overdue()) return report_obstacle();
-  std::this_thread::sleep_for(kObstaclePause);
-  return Next::step;
+  if (!is_repacking()) obstacle_ = reader;
+  if (!blocked_since_) blocked_since_ = now;
+  const bool ends_request = is_request && reader != kScanRunning && obstacle_ != kScanRunning;
+  if (now - *blocked_since_ < (ends_request ? grace_period_ / 10 : grace_period_)) {
+    std::this_thread::sleep_for(kObstaclePause);
+    return Next::step;
+  }
+  report_obstacle();
+  if (!ends_request) return Next::wait;
+  if (!is_repacking()) blocked_since_.reset();
+  trigger_ = Trigger::automatic;
+  return Next::done;
 }
 
-// The file shrinks at a complete checkpoint. False if a reader keeps it from shrinking by much.
-bool Vacuum::try_truncate() {
+// The file shrinks at a complete checkpoint. Names the reader that keeps it from shrinking by much.
+std::string_view Vacuum::truncate_file() {
   BackendWriter& writer = file_.writer();
+  const char* const reader = find_reader();
   if (!blocked_since_ || writer.has_unfinished_checkpoint()) (void)writer.checkpoint();
   if (obstacle_ == kNoSpaceForCopy) writer.truncate_write_ahead();
   struct ::stat status {};
-  if (::fstat(file_.file().descriptor(), &status) != 0) return true;
+  if (reader == nullptr || ::fstat(file_.file().descriptor(), &status) != 0) return "";
   const std::int64_t held_bytes = status.st_size - writer.size().allocated_bytes;
-  if (!replica::is_repack_worthwhile(status.st_size, held_bytes)) return true;
-  if (!is_repacking()) {
-    obstacle_ = file_.file().is_locked_by_other_process() ? kFileInUse : kScanRunning;
-  }
-  return false;
+  return replica::is_repack_worthwhile(status.st_size, held_bytes) ? reader : "";
 }
 
-Result<Vacuum::Next> Vacuum::report_obstacle() {
+void Vacuum::report_obstacle() {
+  note_obstacle(obstacle_);
+  if (!is_repacking()) return;
   const std::string holders = obstacle_ == kFileInUse ? lock_holders(file_.path()) : "";
-  const std::string reason = holders.empty() ? obstacle_ : obstacle_ + ": " + holders;
-  if (is_repacking()) {
-    repack_obstacle_ = reason;
-  } else {
-    blocked_since_.reset();
-  }
-  if (std::exchange(trigger_, Trigger::automatic) == Trigger::automatic) return Next::wait;
-  // A request is the remedy for a full disk. It has served if it has returned most of the space.
-  const replica::BackendSize size = file_.writer().size();
-  if (obstacle_ == kNoSpaceForCopy && begun_bytes_ - size.allocated_bytes > size.gap_bytes) {
-    return Next::done;
-  }
-  return Error{Code::failed_precondition, "the backend cannot return its unused space: " + reason};
+  repack_obstacle_ = holders.empty() ? obstacle_ : obstacle_ + ": " + holders;
 }
 
 bool Vacuum::is_overdue() const {
@@ -135,7 +133,7 @@ bool Vacuum::is_overdue() const {
 }
 
 void Vacuum::end_repack() {
-  repack_ = Repack::none;
+  is_repacking_ = false;
   repack_obstacle_.clear();
   blocked_since_.reset();
 }
@@ -152,7 +150,7 @@ const char* Vacuum::find_obstacle(const replica::BackendSize& size) {
   const std::uint64_t free_bytes = writer.free_disk_bytes();
   const std::int64_t copied_bytes = copy_ ? copy_->file_bytes() : 0;
   if (!has_space_for_copy(size, free_bytes, copied_bytes)) {
-    if (repack_ != Repack::required || !has_space_for_repack(size, free_bytes, copied_bytes)) {
+    if (!is_repacking() || !has_space_for_repack(size, free_bytes, copied_bytes)) {
       return kNoSpaceForCopy;
     }
     if (const char* reader = find_reader(); reader != nullptr && is_overdue()) return reader;
@@ -273,7 +271,8 @@ void Vacuum::back_off(const std::string& reason) {
 }
 
 void Vacuum::note_obstacle(const std::string& reason) {
-  if (std::exchange(obstacle_, reason) == reason) return;
+  obstacle_ = reason;
+  if (std::exchange(warned_reason_, reason) == reason) return;
   log_.warn("the backend cannot be rewritten now, so free space returns slowly",
             {{"reason", reason}, {"read-by", lock_holders(file_.path())}});
 }

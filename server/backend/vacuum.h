@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "common/log/log.h"
 #include "common/result.h"
@@ -30,22 +31,22 @@ class Vacuum {
   enum class Trigger : std::uint8_t { automatic, request };
   enum class Next : std::uint8_t { step, wait, done };
 
-  // How long an obstacle may last before it is reported. Clients give up after five seconds.
+  // How long an obstacle may last before it is reported.
   static constexpr std::chrono::milliseconds kGracePeriod{3000};
 
   // `file` must outlive this object.
   Vacuum(BackendFile& file, Log log, std::chrono::milliseconds grace_period = kGracePeriod);
 
   // Sets the goal: all space that is free now returns, except for `kept_bytes`. A request also
-  // repacks.
+  // repacks, if that is worthwhile (repack_rule.h).
   void begin(Trigger trigger, std::int64_t kept_bytes = 0);
   // Adds a repack to the goal. It stays there for as long as it is worthwhile, also after an error.
-  void begin_repack() { repack_ = Repack::required; }
-  [[nodiscard]] bool is_repacking() const { return repack_ != Repack::none; }
-  // What has prevented that repack for longer than the grace period. Empty if nothing has.
+  void begin_repack() { is_repacking_ = true; }
+  [[nodiscard]] bool is_repacking() const { return is_repacking_; }
+  // What keeps preventing that repack. Empty if nothing does.
   [[nodiscard]] const std::string& repack_obstacle() const { return repack_obstacle_; }
-  // Fails if the disk is full, or the backend is corrupt (Code::data_loss). A request never yields
-  // `wait`: it fails with Code::failed_precondition, and later steps are automatic.
+  // Fails if the disk is full, or the backend is corrupt (Code::data_loss). A request yields `wait`
+  // only for a snapshot or a verification. After its `done`, later steps are automatic.
   // After an automatic incremental vacuum, the file shrinks at the next checkpoint.
   [[nodiscard]] Result<Next> step();
 
@@ -58,13 +59,11 @@ class Vacuum {
 
  private:
   using Time = std::chrono::steady_clock::time_point;
-  // A request also closes gaps that are too small to wait or to fail for.
-  enum class Repack : std::uint8_t { none, optional, required };
 
   [[nodiscard]] Result<Next> shrink(const replica::BackendSize& size);
-  [[nodiscard]] Result<Next> conclude(Next next);
-  [[nodiscard]] bool try_truncate();
-  [[nodiscard]] Result<Next> report_obstacle();
+  [[nodiscard]] Next conclude(Next next);
+  [[nodiscard]] std::string_view truncate_file();
+  void report_obstacle();
   [[nodiscard]] bool is_overdue() const;
   void end_repack();
   [[nodiscard]] const char* find_reader();
@@ -85,8 +84,7 @@ class Vacuum {
   std::int64_t kept_bytes_ = 0;
   std::int64_t left_bytes_ = 0;          // pages that are freed later wait for the next vacuum
   std::optional<bool> is_copy_cheaper_;  // decided once for each automatic vacuum
-  std::int64_t begun_bytes_ = 0;         // the allocated size at begin()
-  Repack repack_ = Repack::none;
+  bool is_repacking_ = false;
 
   std::unique_ptr<BackendCopy> copy_;
   Time copy_begun_;
@@ -95,7 +93,8 @@ class Vacuum {
   int failed_copies_ = 0;          // in a row
   Time next_copy_;                 // the end of the backoff after a failed copy
 
-  std::string obstacle_;  // the last one that a step has met
+  std::string obstacle_;       // the last one that a step has met
+  std::string warned_reason_;  // the last one in the server log
   std::optional<Time> blocked_since_;
   std::string repack_obstacle_;
 };

@@ -273,7 +273,8 @@ void WriterThread::tick() {
   }
   const auto pace = ++idle_ticks_ >= kIdleTicks ? Pace::idle : Pace::busy;
   // After a long idle time little work is left, and waking the thread costs as much as the work.
-  if (idle_ticks_ > kLongIdleTicks && idle_ticks_ % 10 != 0 && !has_free_pages_) return;
+  const bool has_work = has_free_pages_ || is_defragmenting();
+  if (idle_ticks_ > kLongIdleTicks && idle_ticks_ % 10 != 0 && !has_work) return;
   if (std::exchange(is_housekeeping_, true)) return;  // the last tick's work is unfinished
   thread_.post([this, pace] {
     do_housekeeping(pace);
@@ -536,7 +537,7 @@ void WriterThread::consider_vacuum(Pace pace) {
     try_begin_repack();
   }
   if (is_stepping) return;
-  if (kept_bytes) vacuum_.begin(Vacuum::Trigger::automatic, *kept_bytes);
+  if (kept_bytes && !defragment_begun_) vacuum_.begin(Vacuum::Trigger::automatic, *kept_bytes);
   if (kept_bytes || vacuum_.is_repacking() || vacuum_state_ == VacuumState::waiting)
     post_vacuum_step();
 }
@@ -564,6 +565,7 @@ void WriterThread::vacuum_step() {
   vacuum_state_ = next && *next == Vacuum::Next::wait ? VacuumState::waiting : VacuumState::off;
   if (next && *next == Vacuum::Next::step) return post_vacuum_step();
   executor_.post([this, obstacle = vacuum_.repack_obstacle()] { repack_obstacle_ = obstacle; });
+  if (vacuum_state_ == VacuumState::waiting) return;
   const Status status = next ? Status{} : next.error();
   if (!next && next.error().code == Code::data_loss && on_corruption_ && !is_halted_) {
     executor_.post(

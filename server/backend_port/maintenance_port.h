@@ -32,7 +32,7 @@ class MaintenancePort {
   [[nodiscard]] virtual std::unique_ptr<SnapshotStream> open_snapshot() = 0;
   // Repacks the backend and returns its free pages to the file system, in slices between other
   // work. Calls back on the main thread once the space is back, and the replica knows the new size.
-  // Fails, and says why, if something prevents a worthwhile repack (repack_rule.h).
+  // Waits for snapshots without a time limit. Any other obstacle only puts the repack off.
   virtual void defragment(Callback<void(Status)> done) = 0;
   // What prevents a repack that was due or requested. Empty if nothing does.
   [[nodiscard]] virtual std::string repack_obstacle() const { return {}; }

@@ -11,7 +11,7 @@
 
 namespace quorate::datadir {
 
-Status defragment(const Layout& place) {
+Status defragment(const Layout& place, const Log& log) {
   std::error_code error;
   if (!std::filesystem::exists(place.backend, error)) {
     return Error{Code::not_found, "stat " + place.backend.string() + ": no such file or directory"};
@@ -24,7 +24,7 @@ Status defragment(const Layout& place) {
     options.path = place.backend.string();
     const backend::StartReserve reserve{place.backend};
     backend::BackendFile file{options};
-    backend::Vacuum vacuum{file, Log{}};
+    backend::Vacuum vacuum{file, log};
     vacuum.begin(backend::Vacuum::Trigger::request);
     auto next = vacuum.step();
     for (; next && *next != backend::Vacuum::Next::done; next = vacuum.step()) {

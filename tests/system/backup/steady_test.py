@@ -9,7 +9,6 @@ For an hour: --seconds 3600
 
 import os
 import random
-import re
 import sys
 import tempfile
 import threading
@@ -95,11 +94,7 @@ class Neighbours:
         time.sleep(2 * self._random.random())
         revision = self._connection.put("compacted", "now")
         self._connection.ask("kv/compaction", {"revision": revision})
-        try:
-            self._connection.ask("maintenance/defragment", {})
-        except Wrong as refusal:  # the shells and the backups may leave no pause for a repack
-            if not re.search("has the file open|is reading the file", str(refusal)):
-                raise
+        self._connection.ask("maintenance/defragment", {})
 
     def rotation(self):
         """As logrotate does with `copytruncate`."""

@@ -1,6 +1,5 @@
 """With --auto-compaction-mode=size, history also gives way to the memory and to the disk."""
 
-import concurrent.futures
 import hashlib
 import json
 import os
@@ -116,14 +115,16 @@ class DiskTest(SmallDiskCase, AccessCase):
         snapshot.request("POST", "/v3/maintenance/snapshot", "{}")
         download = self.enterContext(snapshot.getresponse())
         download.readline()
-        with concurrent.futures.ThreadPoolExecutor() as pool:
-            defrag = pool.submit(caller.refusal, "Maintenance/Defragment")
-            while concurrent.futures.wait([defrag], timeout=0.1).not_done:
-                self.assertGreater(shutil.disk_usage(member.directory).free, 60 * MEGABYTE)
+        defrag = caller.begin("Maintenance/Defragment")
+
+        def names_the_snapshot():
+            self.assertGreater(shutil.disk_usage(member.directory).free, 60 * MEGABYTE)
+            return "snapshot" in member.ask("inspect/overview", {}).get("repack_obstacle", "")
+        wait_for("the repack waits", names_the_snapshot)
         self.assertNotIn(b'"error"', download.read()[-1000:])
-        self.assertIn("cannot return its unused space", defrag.result())
         wait_for("the repack follows",
                  lambda: caller.put(b"small", b"") and "rewrote the backend" in member.log())
+        defrag.result()
         self.assertEqual(compacted(member), kept)
 
     def test_a_follower_compacts_for_its_own_disk(self):
@@ -144,10 +145,44 @@ class DiskTest(SmallDiskCase, AccessCase):
         caller = self.anonymous(member)
         update(caller, 5)
         take_space(member, leave=20 * MEGABYTE)
-        wait_for("the disk is the limit", lambda: limits(member) == {"a": "disk"})
         member.await_line("nearly full")
         self.assertIn("no space on the disk", caller.refusal("KV/Put", key=b"key", value=VALUE))
         self.assertLessEqual(compacted(member), 0)
+        wait_for("status does not claim that the history yields",
+                 lambda: limits(member) == {"a": "quota"})
+
+    def check_another_program_costs_no_history(self, crowded, others):
+        """The program leaves less and less space, which a compaction would double each time."""
+        caller = self.anonymous(others[0])
+        oldest = caller.put(b"key", b"oldest")
+        update(caller, 20)
+        await_same_hash([crowded, *others])
+        crowded.ask("inspect/usage", {})  # waits until its backend has the writes
+        for megabytes in (12, 8, 4, 2):
+            def is_measured():
+                take_space(crowded, leave=(100 + megabytes) * MEGABYTE)  # 100 are the reserve
+                return crowded.metric("quorate_disk_available_bytes") <= (megabytes + 1) * MEGABYTE
+            wait_for("the member has measured its disk", is_measured)
+        take_space(crowded, leave=50 * MEGABYTE)
+        crowded.await_line("nearly full")
+        self.assertIn("no space on the disk",
+                      self.anonymous(crowded).refusal("KV/Put", key=b"key", value=VALUE))
+        self.assertIn(f"The disk of {crowded.name} is full",
+                      run_ctl(endpoints(others[0]), "status").stdout)
+        caller.put(b"key", b"newest")
+        self.assertEqual(caller.call("KV/Range", key=b"key", revision=oldest)["count"], 1)
+
+    def test_another_program_on_a_followers_disk_costs_no_history(self):
+        crowded = self.on_disk("c", 400, BY_SIZE)
+        members = form([self.member("a", BY_SIZE), self.member("b", BY_SIZE), crowded])
+        start_all(members)
+        lead(members[0], members)
+        self.check_another_program_costs_no_history(crowded, members[:2])
+
+    def test_another_program_on_a_learners_disk_costs_no_history(self):
+        voter = self.single(BY_SIZE)
+        crowded = self.on_disk("b", 400, BY_SIZE, "--read-replica", f"--join={voter.url}")
+        self.check_another_program_costs_no_history(crowded.start(), [voter])
 
 
 if __name__ == "__main__":

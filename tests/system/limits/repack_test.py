@@ -3,12 +3,15 @@
 import json
 import os
 import random
+import shutil
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 from support.cases.small_disk import SmallDiskCase, main
 from support.ctl import endpoints, findings_at, run_ctl
 from support.encoding import b64
 from support.member import MEGABYTE
-from support.waiting import WAIT_SECONDS, wait_for
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 QUOTA = 8 * MEGABYTE
 REWROTE = "rewrote the backend"
@@ -39,15 +42,105 @@ def gaps(member):
     return int(member.ask("inspect/overview", {}).get("db_gap_bytes", 0))
 
 
-def defrag(member, status):
-    return run_ctl(endpoints(member), "defrag", f"--command-timeout={WAIT_SECONDS}s", status=status)
+def defrag(member):
+    run_ctl(endpoints(member), "defrag", f"--command-timeout={WAIT_SECONDS}s", status=0)
+
+
+def free_pages(member):
+    member.ask("kv/compaction", {"revision": member.put_megabytes(2), "physical": True})
+
+
+def move_behind_link(member):
+    os.rename(member.backend, member.backend + ".moved")
+    os.symlink("table.db.moved", member.backend)
 
 
 class RepackTest(SmallDiskCase):
     def check_defrag_frees_the_gaps(self, member):
         before = in_use(member)
-        defrag(member, status=0)
+        defrag(member)
         self.assertLess(in_use(member), before * 0.93)
+        self.assertEqual(os.path.getsize(member.backend), in_use(member))
+
+    def check_defrag_returns_only_free_pages(self, member, reason):
+        free_pages(member)
+        defrag(member)
+        self.assertEqual(os.path.getsize(member.backend), in_use(member))
+        self.assertNotIn(REWROTE, member.log())
+        report = json.loads(run_ctl(endpoints(member), "status", "-w", "json").stdout)
+        self.assertIn(reason, report["findings"][0]["problem"])
+        member.await_line(reason.split(":")[0])
+
+    def test_defrag_does_not_rewrite_the_store_for_a_hundredth(self):
+        member = self.single()
+        write(member, range(12 * KEYS_PER_MEGABYTE))
+        write(member, range(0, 12 * KEYS_PER_MEGABYTE, 100))
+        defrag(member)
+        self.assertGreater(gaps(member), 65536)
+        self.assertNotIn(REWROTE, member.log())
+
+    def test_a_hard_link_is_no_obstacle(self):
+        member = self.single()
+        leave_gaps(member, 4)
+        os.link(member.backend, self.path("link"))
+        self.check_defrag_frees_the_gaps(member)
+
+    def test_defrag_succeeds_behind_a_symbolic_link_also_offline(self):
+        member = self.single()
+        leave_gaps(member, 4)
+        member.stop()
+        move_behind_link(member)
+        self.check_defrag_returns_only_free_pages(member.start(), "symbolic link")
+        member.stop()
+        offline = run_ctl("defrag", f"--data-dir={member.directory}", status=0)
+        self.assertIn("symbolic link", offline.stderr)
+
+    def test_etcds_recipe_ends_the_alarm_if_the_server_does_not_own_its_files(self):
+        """The gaps stay, and keep the file beyond the quota. But they do not count."""
+        member = self.single(f"--quota-backend-bytes={QUOTA}")
+        member.stop()
+        member.use(shutil.copy(self.program, self.directory))  # the user may not reach the build
+        if subprocess.run(["chgrp", "-R", "2000", self.directory], check=False).returncode != 0:
+            self.skipTest("needs root")
+        subprocess.run(["chmod", "-R", "g+rwX", self.directory], check=True)
+        member.start(through=["setpriv", "--reuid=1001", "--regid=2000", "--clear-groups"])
+        keys = range(6 * KEYS_PER_MEGABYTE)
+        write(member, keys)
+        for first in range(3):
+            write(member, keys[first::8])
+        self.assertRaisesRegex(Wrong, "space exceeded", member.put_megabytes, 8)
+        run_ctl(endpoints(member), "compaction", member.status()["header"]["revision"], status=0)
+        defrag(member)
+        run_ctl(endpoints(member), "alarm", "disarm", status=0)
+        self.assertGreater(in_use(member), QUOTA)
+        write(member, keys[:1000])
+        self.assertIn(("warning", "repack"), findings_at(member))
+        member.await_line("the server should own it")
+
+    def test_defrag_waits_for_a_snapshot_until_the_clients_deadline(self):
+        """The disk is too small to spool the snapshot, so its reader stays open."""
+        member = self.on_disk("a", 100, f"--wal-segment-bytes={MEGABYTE}")
+        member.forms([member])
+        member.start()
+        for number in range(24):
+            member.put(f"large/{number}", "v" * MEGABYTE)
+        leave_gaps(member, 2)
+        write(member, range(0, 2 * KEYS_PER_MEGABYTE, 2))
+        snapshot = member.new_connection()
+        self.addCleanup(snapshot.close)
+        snapshot.request("POST", "/v3/maintenance/snapshot", "{}")
+        download = self.enterContext(snapshot.getresponse())
+        download.readline()
+        impatient = run_ctl(endpoints(member), "defrag", "--command-timeout=4s", status=1)
+        self.assertIn("deadline exceeded", impatient.stderr)
+        member.await_line("a snapshot or a verification")
+        with ThreadPoolExecutor(1) as pool:
+            patient = pool.submit(member.another_connection().ask, "maintenance/defragment", {})
+            member.put("meanwhile", "1")
+            self.assertFalse(patient.done())
+            self.assertNotIn(b'"error"', download.read()[-1000:])
+            patient.result()
+        self.assertEqual(member.log().count(REWROTE), 1)
         self.assertEqual(os.path.getsize(member.backend), in_use(member))
 
     def test_defrag_repacks_for_a_tenth_and_only_once(self):
@@ -57,7 +150,7 @@ class RepackTest(SmallDiskCase):
         self.assertAlmostEqual(gaps(member.start()) / MEGABYTE, 0.4, delta=0.05)
         self.check_defrag_frees_the_gaps(member)
         member.stop()
-        defrag(member.start(), status=0)
+        defrag(member.start())
         self.assertEqual(member.log().count(REWROTE), 1)
 
     def test_defrag_and_status_name_an_open_shell_until_it_exits(self):
@@ -65,11 +158,19 @@ class RepackTest(SmallDiskCase):
         leave_gaps(member, 4)
         with member.open_shell("SELECT count(*) FROM revisions;") as shell:
             reason = f"another program has the file open: sqlite3 (process {shell.pid})"
-            self.assertIn(reason, defrag(member, status=1).stderr)
-            report = json.loads(run_ctl(endpoints(member), "status", "-w", "json", status=0).stdout)
-            self.assertIn(reason, report["findings"][0]["problem"])
+            self.check_defrag_returns_only_free_pages(member, reason)
         member.await_line(REWROTE)
         wait_for("the finding is gone", lambda: not findings_at(member))
+
+    def test_defrag_does_not_wait_for_another_programs_transaction(self):
+        member = self.single()
+        member.put_megabytes(4)
+        defrag(member)
+        with member.open_shell("BEGIN; SELECT count(*) FROM revisions;"):
+            free_pages(member)
+            defrag(member)
+            member.await_line("another program has the file open")
+        wait_for("the file shrinks", lambda: os.path.getsize(member.backend) < MEGABYTE)
 
     def test_status_warns_if_a_repack_is_prevented_near_the_quota(self):
         member = self.single(f"--quota-backend-bytes={QUOTA}")
@@ -87,9 +188,10 @@ class RepackTest(SmallDiskCase):
         wait_for("the WAL is released", lambda: member.bytes_of() < 26 * MEGABYTE)
         with open(filler, "wb") as file:
             file.write(bytes(32 * MEGABYTE))
-        self.assertIn("the disk has no space for a copy", defrag(member, status=1).stderr)
+        defrag(member)
+        self.assertIn("no space for a copy", run_ctl(endpoints(member), "status").stdout)
         os.remove(filler)
-        defrag(member, status=0)
+        defrag(member)
         self.assertLess(in_use(member), 16.5 * MEGABYTE)
 
     def test_updates_go_on_beside_much_live_data_with_a_client_that_compacts(self):

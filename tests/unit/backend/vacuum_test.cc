@@ -110,18 +110,31 @@ TEST_CASE_FIXTURE(SparseFixture, "a request repacks sparse pages, and leaves pac
   CHECK(*request() == Vacuum::Next::done);
 }
 
-TEST_CASE_FIXTURE(SparseFixture, "a request names what prevents the repack") {
+TEST_CASE_FIXTURE(VacuumFixture, "a request rewrites no file for gaps below the threshold") {
+  vacuum.begin(Vacuum::Trigger::request);
+  check_finishes();
+  write_rows(file.writer(), 4001, 1000, 2, std::string(200, 'v'));
+  for (std::int64_t row = 4001; row < 5000; row += 2) drop(row, row);
+  first_inode = status().st_ino;
+  vacuum.begin(Vacuum::Trigger::request);
+  REQUIRE(file.writer().size().gap_bytes > 64 << 10);
+  check_finishes();
+  CHECK_FALSE(is_replaced());
+}
+
+TEST_CASE_FIXTURE(SparseFixture, "a request waits for a snapshot, but not for another program") {
   std::optional<Database> other;
   std::string reason;
   SUBCASE("a snapshot") {
     other.emplace(file.path(), Database::Access::scan);
     reason = "a snapshot or a verification is reading the file";
+    CHECK(*request() == Vacuum::Next::wait);
   }
   SUBCASE("a program without a lock") {
     other.emplace(file.path(), Database::Access::write);
     reason = kFileInUse;
+    CHECK(*request() == Vacuum::Next::done);
   }
-  CHECK(request().error().message.ends_with(reason));
   CHECK(vacuum.repack_obstacle() == reason);
   CHECK(*run_steps(vacuum) == Vacuum::Next::wait);
   drop_of_five({1});  // leaves gaps in a copy that waits
@@ -143,16 +156,17 @@ TEST_CASE_FIXTURE(SparseFixture, "a request waits for a short snapshot") {
   CHECK(used_bytes() < sparse_bytes / 2);
 }
 
-TEST_CASE_FIXTURE(VacuumFixture, "a request fails while a reader keeps the file from shrinking") {
+TEST_CASE_FIXTURE(VacuumFixture, "a request waits while a snapshot keeps the file from shrinking") {
   {
     Database snapshot{path, Database::Access::scan};
     const Transaction reading{snapshot};
     (void)snapshot.number("SELECT max(row) FROM revisions");
     vacuum.begin(Vacuum::Trigger::request);
-    CHECK(run().error().code == Code::failed_precondition);
+    CHECK(*run() == Vacuum::Next::wait);
+    CHECK(*run() == Vacuum::Next::wait);
   }
-  vacuum.begin(Vacuum::Trigger::request);
-  check_finishes();
+  CHECK(*run() == Vacuum::Next::done);
+  CHECK(status().st_size < 12'000'000);
 }
 
 TEST_CASE_FIXTURE(VacuumFixture, "a copy catches up with writes that exceed its slices") {

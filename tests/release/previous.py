@@ -56,4 +56,14 @@ ACCEPTED: dict[tuple[str, str], str] = {
         "the test ended a login by setting the same password",
     ("tests", "ui_login Login.test_the_next_user_gets_nothing_of_the_last"):
         "the test ended a login by setting the same password",
+    ("tests", "repack RepackTest.test_defrag_and_status_name_an_open_shell_until_it_exits"):
+        "defrag failed beside another program, and so kept `alarm disarm` from running",
+    ("tests", "repack RepackTest.test_a_small_disk_needs_only_the_space_for_the_copy"):
+        "defrag failed without space for a copy, and so kept `alarm disarm` from running",
+    ("tests", "history_limits "
+              "DiskTest.test_the_copy_of_a_repack_costs_no_snapshot_no_put_and_no_history"):
+        "defrag failed beside a snapshot, where etcd waits",
+    ("tests", "history_limits "
+              "DiskTest.test_history_stays_if_it_cannot_make_up_for_another_programs_files"):
+        "status named a disk as the limit of a history that does not yield to that disk",
 }

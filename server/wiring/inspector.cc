@@ -111,6 +111,9 @@ void Inspector::add_settings(quoratepb::OverviewResponse& response) const {
   for (const std::string& setting : config::changed_settings(runtime_.config)) {
     response.add_settings(mend_utf8(setting));
   }
+  // The stored token counts. After a restore, the flag may still have the former one.
+  const bootstrap::Report report = cluster_.watch().report();
+  response.set_cluster_token(mend_utf8(std::get<bootstrap::Running>(report.state).cluster_name));
 }
 
 void Inspector::describe_self(quoratepb::MemberView& self) const {

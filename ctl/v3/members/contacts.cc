@@ -130,6 +130,13 @@ bool Contacts::is_read_replica(std::uint64_t member) const {
          });
 }
 
+std::string Contacts::cluster_token() const {
+  quoratepb::OverviewRequest request;
+  request.set_settings(true);
+  const auto overview = best()->client->call(rpc::kOverview, request, soon());
+  return overview ? overview->cluster_token() : std::string{};
+}
+
 Deadline Contacts::soon() const {
   return std::chrono::steady_clock::now() + config_.dial_timeout;
 }

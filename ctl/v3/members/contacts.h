@@ -41,6 +41,9 @@ class Contacts {
   [[nodiscard]] std::chrono::seconds uptime_of(std::uint64_t member) const;
   // False if the member that best() names cannot tell. Requires: the last look has succeeded.
   [[nodiscard]] bool is_read_replica(std::uint64_t member) const;
+  // Empty if the cluster has no token, or best() does not tell. Requires: the last look has
+  // succeeded.
+  [[nodiscard]] std::string cluster_token() const;
 
  private:
   void ask_advertised(const pb::Member& member);

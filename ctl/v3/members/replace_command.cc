@@ -63,6 +63,7 @@ class Replacer {
   Outcome<> check_names(std::vector<SeenMember> members, bool has_old);
   bool is_believed(const ReplaceStep& step);
   void explain(const ReplaceStep& step);
+  void explain_join();
   Status change(const ReplaceStep& step, Client& client);
   void say(const std::string& line);
 
@@ -73,6 +74,7 @@ class Replacer {
   const EventLoop::Instant began_ = std::chrono::steady_clock::now();
   bool are_names_checked_ = false;
   bool has_left_note_ = false;
+  bool has_shown_start_line_ = false;
   pb::MemberListResponse list_;
   std::optional<std::uint64_t> committed_;  // at the look before
   std::pair<Kind, std::uint64_t> last_step_{};
@@ -255,20 +257,7 @@ void Replacer::explain(const ReplaceStep& step) {
     case Kind::add:
       return say(fmt::format("Adding {} as a learner. It has no vote until it runs.", fresh));
     case Kind::await_join:
-      for (const pb::Member& other : list_.members()) {
-        if (!other.islearner() || !other.name().empty()) continue;
-        if (++nameless_looks_[other.id()] < kLooksToStart) continue;
-        say(fmt::format(
-            "The learner {:x} at {} has not started yet. If that is the address of {}, wait. "
-            "Otherwise it may keep {} out: `quoratectl member remove {:x}`.",
-            other.id(), fmt::join(other.peerurls(), ","), fresh, fresh, other.id()));
-      }
-      return say(fmt::format(
-          "Waiting for {} to join. Start it with its own addresses, an empty data directory and\n"
-          "  quorate --name {} --join {} \\\n"
-          "    --listen-client-urls http://ADDRESS:2379 --listen-peer-urls http://ADDRESS:2380\n"
-          "If the other members have an --initial-cluster-token, add that too.",
-          fresh, fresh, fmt::join(contacts_.best()->client->config().endpoints, ",")));
+      return explain_join();
     case Kind::await_start: {
       const std::string line = fmt::format(
           "Waiting for {} to start. Give it an empty data directory and these settings:", fresh);
@@ -293,6 +282,31 @@ void Replacer::explain(const ReplaceStep& step) {
       return say(fmt::format("Done: {} votes and has caught up.", member));
     case Kind::unsafe:
       return;
+  }
+}
+
+void Replacer::explain_join() {
+  const std::string fresh = shell_word(wish_.new_name);
+  if (!std::exchange(has_shown_start_line_, true)) {
+    const std::string token = contacts_.cluster_token();
+    say(fmt::format(
+        "Waiting for {0} to join. Start it with its own addresses, an empty data directory and\n"
+        "  quorate --name {0} --join {1}{2} \\\n"
+        "    --listen-client-urls http://ADDRESS:2379 --listen-peer-urls http://ADDRESS:2380",
+        fresh, fmt::join(contacts_.best()->client->config().endpoints, ","),
+        token.empty() ? "" : " --initial-cluster-token " + shell_word(token)));
+    if (token.empty()) say("If the other members have an --initial-cluster-token, add that too.");
+  }
+  for (const pb::Member& other : list_.members()) {
+    if (!other.islearner() || !other.name().empty()) continue;
+    // A learner that the leader hears is running. Its snapshot may take any time.
+    if (++nameless_looks_[other.id()] < kLooksToStart || !contacts_.is_unreachable(other.id())) {
+      continue;
+    }
+    say(
+        fmt::format("The learner {0:x} at {1} has not started yet. If that is the address of {2}, "
+                    "wait. Otherwise it may keep {2} out: `quoratectl member remove {0:x}`.",
+                    other.id(), fmt::join(other.peerurls(), ","), fresh));
   }
 }
 

@@ -7,6 +7,7 @@ from support.cases.member_case import main
 from support.cluster import leader_of
 from support.ctl import endpoints
 from support.etcd import needs_etcd
+from support.member import MEGABYTE
 from support.ports import free_port
 from support.waiting import wait_for
 
@@ -169,6 +170,30 @@ class OfQuorate(OfBothServers, ReplaceCase):
         self.await_words(terminal, "member remove")
         terminal.type("\x03")
         self.assertRegex(terminal.finish(), "(?s)Waiting for new to join.*member remove")
+
+    def test_the_removal_of_a_learner_that_runs_is_never_suggested(self):
+        old = self.single("--max-learners=2", name="old")
+        old.put_megabytes(8, "much")
+        at = endpoints(old)
+        running = self.member("new", f"--wal-segment-bytes={MEGABYTE}", "--max-learners=2")
+        running.joins(self.ctl(at, "member", "add", "new", urls_of(running), "--learner"))
+        # It cannot store its snapshot, so it never gets as far as publishing its name.
+        running.spawn(through=["prlimit", f"--fsize={4 * MEGABYTE}"])
+        running.await_line("receiving database snapshot")
+        terminal = self.begin(at, "old", "new")
+        self.await_words(terminal, "Waiting for new to join")
+        absent = self.member("absent")
+        self.ctl(at, "member", "add", "absent", urls_of(absent), "--learner")
+        self.await_words(terminal, f"at {absent.peer_url} has not started yet")
+        self.assertNotIn(running.peer_url, terminal.text())
+
+    def test_the_start_line_has_the_token_that_the_cluster_has_stored(self):
+        old = self.single("--initial-cluster-token=shop 1", name="old")
+        old.stop()
+        old.start("--initial-cluster-token=outdated")
+        terminal = self.begin(endpoints(old), "old", "new")
+        self.await_words(terminal, "--listen-peer-urls")
+        self.assertIn(f"--join {old.url} --initial-cluster-token \"shop 1\" \\\n", terminal.text())
 
     def test_auto_promote(self):
         first, new = self.single(), self.member("b")

@@ -5,12 +5,12 @@ membership_lib = static_library(
   'health.cc',
   'ids.cc',
   'initial_cluster.cc',
+  'leader_links.cc',
   'member_json.cc',
   'members.cc',
   'reconfiguration.cc',
   'rollout.cc',
   'running_cluster.cc',
-  'undialable_leader.cc',
   include_directories : root_inc,
   dependencies : [common_dep, fmt_dep, openssl_dep],
 )

@@ -109,6 +109,10 @@ void Transport::ask_readiness(MemberId member, Callback<void(std::string_view)> 
   ask_briefly(member, {.target = "/members/readiness"}, std::move(done));
 }
 
+void Transport::ask_links(MemberId member, Callback<void(std::string_view)> done) {
+  ask_briefly(member, {.target = kLinksPath}, std::move(done));
+}
+
 void Transport::ask_briefly(MemberId member, http::Request request,
                             Callback<void(std::string_view)> done) {
   Peer* const peer = find(member);

@@ -20,6 +20,7 @@
 namespace quorate::peer {
 
 inline constexpr char kNotesPath[] = "/quorate/backup-notes";
+inline constexpr char kLinksPath[] = "/quorate/links";
 inline constexpr std::size_t kNoteBytesMax = 64 * 1024;
 
 // Thread: main. The loop, the clock, the listener, the store and the metrics outlive it.
@@ -55,6 +56,10 @@ class Transport final : public replica::PeerPort, private Reports {
   void ask_condition(MemberId member, Callback<void(std::string_view)> done);
   // The same for GET /members/readiness (server/v3/handlers/peer_handlers.h).
   void ask_readiness(MemberId member, Callback<void(std::string_view)> done);
+  // The same for GET kLinksPath (server/membership/leader_links.h).
+  void ask_links(MemberId member, Callback<void(std::string_view)> done);
+  using LinksResponder = std::function<std::string()>;
+  void respond_with_links(LinksResponder responder) { links_responder_ = std::move(responder); }
 
   struct PeerState {
     MemberId id;
@@ -74,6 +79,7 @@ class Transport final : public replica::PeerPort, private Reports {
   [[nodiscard]] const Context& context() const { return context_; }
   [[nodiscard]] SnapshotStore& snapshots() { return snapshots_; }
   [[nodiscard]] const NoteResponder& note_responder() const { return note_responder_; }
+  [[nodiscard]] const LinksResponder& links_responder() const { return links_responder_; }
   [[nodiscard]] const Misaddressed& misaddressed() const { return misaddressed_; }
   [[nodiscard]] Peer* find(MemberId id);  // null unless `id` is another member
   [[nodiscard]] bool is_removed(MemberId id) const { return members_.is_removed(id); }
@@ -107,6 +113,7 @@ class Transport final : public replica::PeerPort, private Reports {
   std::map<MemberId, std::unique_ptr<UnknownPeer>> unknown_peers_;
   std::set<MemberId> lost_;  // not yet reported
   NoteResponder note_responder_;
+  LinksResponder links_responder_;
   Misaddressed misaddressed_;
   bool is_removed_ = false;
   Timer report_;

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <memory>
+#include <tuple>
 #include <utility>
 
+#include "common/lag.h"
 #include "common/rng.h"
 #include "common/sys/worker_thread.h"
 #include "common/version.h"
@@ -73,19 +75,22 @@ Peers::Peers(const config::Config& config, const wal::Identity& me, peer::Snapsh
       transport_{events_, clock,     log,    identity_of(config, me), options_of(config),
                  *this,   snapshots, metrics} {}
 
-// Writes wait until the heir has all entries, so a voter that lags would prolong the pause.
+// Writes wait until the heir has all entries, so a voter that lags would prolong the pause. A voter
+// that does not dial this member may be unable to send snapshots.
 MemberId Peers::heir() const {
   if (!leads()) return {};
   const auto progress = replica_->node().progress();
+  const std::uint64_t commit = replica_->node().commit_index().value();
   MemberId heir;
-  Index most;
-  EventLoop::Instant longest = EventLoop::Instant::max();
+  std::optional<std::tuple<bool, Index, EventLoop::Instant::duration>> best;
   for (const auto& peer : transport_.peers()) {
     const auto known = std::ranges::find(progress, peer.id, &raft::Node::PeerProgress::id);
     if (!peer.active_since || known == progress.end() || known->is_learner) continue;
-    if (known->match < most || (known->match == most && longest <= *peer.active_since)) continue;
-    most = known->match;
-    longest = *peer.active_since;
+    const bool is_near = known->match.value() + kLagEntriesMax >= commit;
+    const std::tuple rank{is_near && peer.has_incoming_connection, known->match,
+                          -peer.active_since->time_since_epoch()};
+    if (best && rank <= *best) continue;
+    best = rank;
     heir = peer.id;
   }
   return heir;

@@ -27,9 +27,9 @@ class Peers final : private replica::PeerListener {
 
   [[nodiscard]] replica::PeerPort& port() { return transport_; }
   [[nodiscard]] peer::Transport& transport() { return transport_; }
-  // The target for a leadership transfer: the connected voter with the most entries, and of those
-  // the one that has been connected for the longest time. Returns the zero id if there is none, or
-  // if this member is not the leader.
+  // The target for a leadership transfer: a connected voter, if possible one that dials this
+  // member. Among those it has the most entries, and then the oldest connection. Returns the zero
+  // id if there is none, or if this member is not the leader.
   [[nodiscard]] MemberId heir() const;
   // Passes messages from peers to `replica` from now on. Earlier messages are dropped, which Raft
   // tolerates.

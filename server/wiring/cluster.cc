@@ -89,6 +89,7 @@ void Cluster::start(std::function<void()> ready) {
         [this, ready] { runtime_.loop.post([this, ready] { watch_.when_cleared(ready); }); });
   });
   watch_.start();
+  peers_.transport().respond_with_links([this] { return step_down_.link_report().to_json(); });
   peers_.transport().on_misaddressed([this](const auto& urls) { watch_.misaddressed(urls); });
 }
 
@@ -102,7 +103,7 @@ void Cluster::tick(std::uint64_t heartbeats) {
   const bool has_rested = heartbeats <= heartbeats_at_rest() && replica_.is_at_rest();
   for (auto ticks = has_rested ? heartbeats : 1; ticks > 0; --ticks) replica_.tick();
   auto_compactor_.tick();
-  step_down_.look_at_links(transport());
+  step_down_.look_at_links();
 }
 
 std::uint64_t Cluster::pause() const {

@@ -61,6 +61,11 @@ net::ResponderPtr RaftHandlers::open(const net::RequestHead& head, net::Exchange
     if (head.method != "POST") return http::open_wrong_method(std::move(exchange), "POST");
     return open_note(std::move(exchange), transport_);
   }
+  if (head.path == kLinksPath && transport_.links_responder()) {
+    if (head.method != "GET") return http::open_wrong_method(std::move(exchange), "GET");
+    return http::open_handler(std::move(exchange), 200, {{"content-type", "application/json"}},
+                              transport_.links_responder()());
+  }
   if (head.path == kPositionPath) return open_position(head, std::move(exchange));
   if (head.path.starts_with(kTimesPath)) {
     return open_times(head, std::move(exchange), transport_.context());

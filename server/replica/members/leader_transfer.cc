@@ -19,10 +19,10 @@ void LeaderTransfer::move_to(MemberId to, Done done) {
   waiting_.push_back({to, core_.ticks.deadline(), std::move(done)});
 }
 
-void LeaderTransfer::ask_for_leadership() {
+void LeaderTransfer::ask_to_move_to(MemberId to) {
   core_.thread.check();
   if (core_.lifecycle.is_stopped() || core_.lifecycle.is_halted()) return;
-  core_.consensus.step(raft::TransferAsked{core_.config.id});
+  core_.consensus.step(raft::TransferAsked{to});
 }
 
 void LeaderTransfer::end_turn() {

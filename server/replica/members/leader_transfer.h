@@ -17,8 +17,8 @@ class LeaderTransfer {
 
   // Calls back when `to` leads, or with an error after the request timeout.
   void move_to(MemberId to, Done done);
-  // Asks the leader to transfer the leadership to this follower. There is no response.
-  void ask_for_leadership();
+  // On a follower: asks the leader to transfer the leadership to `to`. There is no response.
+  void ask_to_move_to(MemberId to);
   // Responds to the callers whose transfer has succeeded or timed out.
   void end_turn();
   void stop(const Error& error);

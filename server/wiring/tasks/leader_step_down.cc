@@ -20,6 +20,14 @@ bool is_voter_in(const raft::Node& node, MemberId id) {
   return std::ranges::count(node.conf_state().voters, id) > 0;
 }
 
+// A new member has no streams until it has its snapshot, so only probes and the leader's posts show
+// who can dial it. Probes are seconds apart. The leader gives up on its own dials later than a
+// follower does, or it would hand over whenever a new member starts or exits.
+bool dials_new_member(const peer::Transport::PeerState& peer, bool leads) {
+  const bool do_posts_arrive = peer.active_since && !peer.has_incoming_connection;
+  return peer.round_trip || (leads && (do_posts_arrive || !peer.do_dials_fail));
+}
+
 }  // namespace
 
 bool LeaderStepDown::before_stop() {
@@ -53,24 +61,53 @@ void LeaderStepDown::backend_is_corrupt() {
   give_way("the backend is corrupt; transferring leadership", {});
 }
 
-void LeaderStepDown::look_at_links(const peer::Transport& transport) {
+void LeaderStepDown::look_at_links() {
   const raft::Node& node = replica_.node();
-  membership::UndialableLeader::Facts facts{node.leader(), node.term(), can_lead()};
-  for (const auto& peer : transport.peers()) {
-    if (!is_voter_in(node, peer.id)) continue;
-    facts.voters.push_back(
-        {peer.id, peer.has_outgoing_connection, peer.has_incoming_connection, peer.do_dials_fail});
+  const raft::ConfState& conf = node.conf_state();
+  const membership::LinkReport own = link_report();
+  const auto step = links_.tick({node.leader(),
+                                 {conf.voters.begin(), conf.voters.end()},
+                                 {conf.learners.begin(), conf.learners.end()},
+                                 {{own.id, own}}},
+                                node.term(), peers_.heir(), clock_.now());
+  if (step.asks) {
+    for (const MemberId member : own.dials) ask_for_links(member);
   }
-  if (!undialable_.must_move(facts, clock_.now())) return;
-  if (node.role() != raft::Role::leader) {
-    log_.warn("this member cannot dial the leader; asking for a leadership transfer",
-              {{"remote-peer-id", to_hex(facts.leader)}});
-    replica_.leader_transfer().ask_for_leadership();
-  } else if (const MemberId heir = peers_.heir(); heir != MemberId{}) {
-    log_.warn("no voter can dial this member; transferring leadership",
-              {{"transferee", to_hex(heir)}});
-    transfer_to(heir);
+  if (step.successor == MemberId{}) return;
+  log_.warn(
+      "a voter cannot dial the leader, or the leader cannot dial a member; "
+      "transferring leadership",
+      {{"leader", to_hex(node.leader())}, {"transferee", to_hex(step.successor)}});
+  if (node.role() == raft::Role::leader) return transfer_to(step.successor);
+  replica_.leader_transfer().ask_to_move_to(step.successor);
+}
+
+void LeaderStepDown::ask_for_links(MemberId member) {
+  peers_.transport().ask_links(member, [this, member](std::string_view response) {
+    auto report = membership::LinkReport::from_json(response);
+    // A stale DNS record may lead to another member.
+    if (report && report->id == member) links_.heard(*std::move(report));
+  });
+}
+
+membership::LinkReport LeaderStepDown::link_report() const {
+  membership::LinkReport report{replica_.config().id, can_lead()};
+  const auto progress = replica_.node().progress();
+  const bool leads = replica_.node().role() == raft::Role::leader;
+  for (const auto& peer : peers_.transport().peers()) {
+    const membership::Member* const member = replica_.state().members().find(peer.id);
+    const bool is_new = member != nullptr && member->name.empty();
+    const bool dials = peer.has_outgoing_connection ? !peer.do_dials_fail
+                                                    : is_new && dials_new_member(peer, leads);
+    if (dials) report.dials.insert(peer.id);
+    if (peer.has_incoming_connection) report.dialed_by.insert(peer.id);
+    const auto known = std::ranges::find(progress, peer.id, &raft::Node::PeerProgress::id);
+    if (known != progress.end() && known->state != raft::ProgressState::replicate &&
+        (is_new || dials || peer.has_incoming_connection)) {
+      report.waiting.insert(peer.id);
+    }
   }
+  return report;
 }
 
 bool LeaderStepDown::can_lead() const {

@@ -1,6 +1,6 @@
 // Transfers leadership when the leader is about to stop, or its disk is bad. Otherwise the cluster
 // would accept no writes until the followers had timed out and elected a new leader, or could add
-// no member. Also moves the leadership away from a member that others cannot dial.
+// no member. Also moves the leadership away from a member with a bad network.
 #pragma once
 
 #include <chrono>
@@ -8,7 +8,7 @@
 
 #include "common/clock.h"
 #include "common/log/log.h"
-#include "server/membership/undialable_leader.h"
+#include "server/membership/leader_links.h"
 #include "server/net/loop/timer_wheel.h"
 #include "server/replica/replica.h"
 #include "server/runtime/peers.h"
@@ -20,7 +20,7 @@ class LeaderStepDown {
  public:
   // The referenced arguments must outlive this object. An election takes `election_timeout` or a
   // little more.
-  LeaderStepDown(replica::Replica& replica, const Peers& peers, net::TimerWheel& timers,
+  LeaderStepDown(replica::Replica& replica, Peers& peers, net::TimerWheel& timers,
                  const Clock& clock, std::chrono::nanoseconds election_timeout, Log log)
       : replica_{replica},
         peers_{peers},
@@ -28,7 +28,7 @@ class LeaderStepDown {
         clock_{clock},
         election_timeout_{election_timeout},
         log_{std::move(log)},
-        undialable_{replica.config().id, election_timeout} {}
+        links_{replica.config().id, election_timeout} {}
 
   // Call repeatedly while this member stops, because it may become the leader meanwhile. Returns
   // false while a leadership transfer is under way, for at most one election timeout, and for a
@@ -40,20 +40,22 @@ class LeaderStepDown {
   // Call from time to time while the backend is corrupt: this member can send no snapshot.
   void backend_is_corrupt();
   // Call at each tick, on followers too.
-  void look_at_links(const peer::Transport& transport);
+  void look_at_links();
+  [[nodiscard]] membership::LinkReport link_report() const;
 
  private:
   void give_way(const char* message, std::chrono::nanoseconds log_waits);
   void transfer_to(MemberId heir);
+  void ask_for_links(MemberId member);
   [[nodiscard]] bool can_lead() const;
 
   replica::Replica& replica_;
-  const Peers& peers_;
+  Peers& peers_;
   net::TimerWheel& timers_;
   const Clock& clock_;
   std::chrono::nanoseconds election_timeout_;
   Log log_;
-  membership::UndialableLeader undialable_;
+  membership::LeaderLinks links_;
   Clock::Steady unfit_until_{};  // a while after this member last had a reason not to lead
   net::Timer timeout_;           // armed during a transfer that before_stop() started
   int transfers_before_stop_ = 0;

@@ -49,7 +49,9 @@ Failure flag_failure(Command& command, std::string text) {
   const std::vector<Flag> own = command.own_flags();
   const bool is_own =
       std::ranges::any_of(own, [&](const Flag& flag) { return flag.name.ends_with('-' + name); });
-  const std::string similar = cli::suggest_flags(name, is_own ? own : command.all_flags());
+  const std::string similar = name == "time" && !is_own
+                                  ? cli::suggest_flags("since", own)
+                                  : cli::suggest_flags(name, is_own ? own : command.all_flags());
   if (similar.empty()) return usage_failure(command, std::move(text));
   return {kExitError, std::move(text),
           similar + "Run '" + command.path() + " --help' for usage.\n"};
@@ -76,9 +78,7 @@ Failure with_newest_snapshot(Failure failure, const Command& command,
   if (!newest) return failure;
   failure.text = folder + " holds single snapshots, so name one of them. For the newest, run:";
   failure.after = command_for_snapshot(command, words, newest->file);
-  if (!newest->unreadable.empty()) {
-    failure.after += "Warning: " + newest->unreadable + " is newer, but cannot be read.\n";
-  }
+  if (!newest->warning.empty()) failure.after += "Warning: " + newest->warning + ".\n";
   return failure;
 }
 
@@ -249,7 +249,7 @@ int run_program(const std::string& program, std::vector<std::string> words,
     return report(settled.error(), err);
   }
   warn_of_ignored_words(command, parsed->positionals, err);
-  warn_of_second_backup(command, parsed->positionals, err);
+  warn_of_unread_backup(command, parsed->positionals, err);
   invocation.separator = parsed->separator;
   const auto done = command.run(invocation, parsed->positionals);
   out.flush();

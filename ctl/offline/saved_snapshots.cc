@@ -34,8 +34,9 @@ Clock::Wall time_of_saving(const backup::ForeignFile& file) {
 }
 
 bool has_packed_ending(const std::string& name) {
-  return name.ends_with(".db.gz") || name.ends_with(".db.zst") || name.ends_with(".db.age") ||
-         name.ends_with(".db.zst.age");
+  if (name.find(".log") != std::string::npos || name.find(".tar") != std::string::npos)
+    return false;
+  return name.ends_with(".gz") || name.ends_with(".zst") || name.ends_with(".age");
 }
 
 }  // namespace
@@ -76,7 +77,12 @@ std::optional<NewestSnapshot> newest_saved_snapshot(const std::string& folder) {
   std::ranges::sort(files, std::greater{});
   const auto newest = std::ranges::find_if(files, &SavedFile::is_readable);
   if (newest == files.end()) return std::nullopt;
-  return NewestSnapshot{newest->place, newest == files.begin() ? "" : files.front().place};
+  if (newest != files.begin()) {
+    return NewestSnapshot{newest->place, files.front().place + " is newer, but cannot be read"};
+  }
+  const auto highest = std::ranges::max_element(files, {}, &SavedFile::revision);
+  const bool is_behind = newest->revision != Revision{} && highest->revision > newest->revision;
+  return NewestSnapshot{newest->place, is_behind ? highest->place + " has a later revision" : ""};
 }
 
 }  // namespace quorate::ctl::offline

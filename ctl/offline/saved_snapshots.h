@@ -9,7 +9,7 @@ namespace quorate::ctl::offline {
 
 struct NewestSnapshot {
   std::string file;
-  std::string unreadable;  // a newer file that cannot be read, if any
+  std::string warning;  // names another file that may be newer, if any
 };
 
 // Nothing unless `folder` is a directory or a bucket's folder that has snapshots, and none of a

@@ -361,6 +361,14 @@ Status SnapshotSource::fill_from_backend(const std::string& backend, const Sourc
                         "server wrote to it and mixes different moments. Check its keys, leases, "
                         "users and roles, and whether authentication is enabled");
   }
+  // A copy tool that splits a hard link reads the two names at different moments.
+  const fs::path member = fs::absolute(backend, ignored).parent_path().parent_path();
+  if (fs::equivalent(backend, member / "snap" / "db", ignored) &&
+      fs::exists(member / "wal", ignored)) {
+    warnings_.push_back(fmt::format(
+        "{} is not the backend that its member uses. For the member's newest state, name {}", name_,
+        member.parent_path().string()));
+  }
   warnings_.push_back(fmt::format(
       "{} holds revision {}. It was read without the member's WAL{}, so later writes are missing "
       "unless the server was stopped cleanly. If you have the whole data directory as of one "

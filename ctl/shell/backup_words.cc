@@ -19,6 +19,12 @@ bool takes_backup_first(const cli::Command& command) {
          command.name() != "save";
 }
 
+// `export` has its own advice.
+bool takes_prefix(const cli::Command& command) {
+  constexpr auto kNames = std::to_array<std::string_view>({"diff", "du", "log", "ls", "tree"});
+  return command.find_flag("--from-file") && std::ranges::count(kNames, command.name()) > 0;
+}
+
 // Without a password, the command asks for it.
 std::string flag_without_secret(const cli::Flag& flag, std::string value) {
   if (flag.name == "password") return {};
@@ -36,8 +42,14 @@ std::string backup_named_by(const cli::Command& command, const cli::Words& args)
   return flag ? flag->text() : "";
 }
 
-void warn_of_second_backup(const cli::Command& command, const cli::Words& args, std::ostream& err) {
+void warn_of_unread_backup(const cli::Command& command, const cli::Words& args, std::ostream& err) {
   const std::filesystem::path backup = backup_named_by(command, args);
+  if (std::error_code ignored; backup.empty() && args.size() == 1 && takes_prefix(command) &&
+                               args[0].find(".db") != std::string::npos &&
+                               std::filesystem::is_regular_file(args[0], ignored)) {
+    err << "Warning: the argument is a prefix of keys. To read that file, write: --from-file "
+        << shell_word(args[0]) << '\n';
+  }
   if (!backup.has_extension()) return;
   for (const std::string& word : args) {
     const std::filesystem::path other = word;

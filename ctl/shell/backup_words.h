@@ -12,9 +12,9 @@ namespace quorate::ctl {
 // `snapshot` command. Empty if there is none. Requires: the command has parsed its words.
 [[nodiscard]] std::string backup_named_by(const cli::Command& command, const cli::Words& args);
 
-// The shell expands `--from-file nights/*.db` to several words, and all but the first are then
-// keys.
-void warn_of_second_backup(const cli::Command& command, const cli::Words& args, std::ostream& err);
+// Warns of a backup among the arguments, which are keys: --from-file was forgotten, or the shell
+// has expanded `--from-file nights/*.db` to several words.
+void warn_of_unread_backup(const cli::Command& command, const cli::Words& args, std::ostream& err);
 
 // Lines that show the command with the snapshot `file` as its backup, and without passwords.
 // `words` are the command's flags and arguments.

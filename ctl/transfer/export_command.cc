@@ -9,6 +9,7 @@
 #include "common/text/go_text.h"
 #include "common/text/shell_word.h"
 #include "ctl/browse/source_flags.h"
+#include "ctl/shell/backup_words.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/interruption.h"
 #include "ctl/shell/io/part_file.h"
@@ -351,6 +352,15 @@ Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args
   const long muting = muting_of(context.err());
   if (is_piped && is_terminal(STDOUT_FILENO)) mute_notes(context.err());
   if (!is_piped) plan_.old = inspect_old_file(path);
+  // The shell expands `--from-file nights/*.db` to several words, and the second is then the
+  // target.
+  const std::filesystem::path backup = backup_named_by(*this, args);
+  if (plan_.old.content == OldFile::Content::other && backup.has_extension() &&
+      backup.extension() == std::filesystem::path{path}.extension()) {
+    return bad_args(path +
+                    " looks like a backup, so export does not replace it. Name one backup "
+                    "after --from-file, and another file to write");
+  }
   const auto chosen = choose_file_format(path, *by_flag, plan_.old.content);
   if (!chosen) return chosen.error();
   const auto sources = open(context);

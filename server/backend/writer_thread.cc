@@ -562,7 +562,10 @@ void WriterThread::vacuum_step() {
     }
   };
   if (is_closing_) return;
-  if (!retry(step)) next = Error{Code::data_loss, "the backend is corrupt"};
+  if (!retry(step)) {
+    next = is_closing_ ? Error{Code::unavailable, "the server is stopping"}
+                       : Error{Code::data_loss, "the backend is corrupt"};
+  }
   vacuum_state_ = next && *next == Vacuum::Next::wait ? VacuumState::waiting : VacuumState::off;
   if (next && *next == Vacuum::Next::step) return post_vacuum_step();
   executor_.post([this, obstacle = vacuum_.repack_obstacle()] { repack_obstacle_ = obstacle; });

@@ -98,7 +98,8 @@ bool is_file_of_member(const std::filesystem::path& path) {
   const std::string name = path.filename();
   return ((name == "table.db" || name == "table.db-wal" || name == "table.db-shm") &&
           is_member(folder)) ||
-         (name == "db" && is_in("snap")) || (name.ends_with(".wal") && is_in("wal"));
+         (name == "db" && is_in("snap")) ||
+         ((name.ends_with(".wal") || name == "LOCK") && is_in("wal"));
 }
 
 void warn_of_file(const std::string& path, std::string_view text) {

@@ -12,6 +12,7 @@
 #include "server/backend/snapshot/snapshot_meta.h"
 #include "server/backend/sqlite/backend_link.h"
 #include "server/backend/sqlite/sqlite.h"
+#include "server/backend/tables/row_tally.h"
 #include "server/backend/verification.h"
 #include "server/datadir/backend_facts.h"
 #include "server/datadir/etcd/database.h"
@@ -92,7 +93,8 @@ Status clear_failed_start(const Layout& place, const Log& log) {
   return {};
 }
 
-// True if table.db is intact, and is the same or a later state of the cluster than snap/db.
+// True if table.db is intact, is the same or a later state of the cluster than snap/db, and still
+// has the keys of snap/db in its history. v2 keeps no history.
 bool is_outdated_copy(const Layout& place) try {
   const auto cluster = cluster_of_backend(place.etcd_backend);
   if (!cluster || cluster != cluster_of_backend(place.backend)) return false;
@@ -101,6 +103,11 @@ bool is_outdated_copy(const Layout& place) try {
   const backend::SnapshotMeta earlier = backend::meta_of(copy);
   const backend::SnapshotMeta later = backend::meta_of(own);
   if (earlier.applied > later.applied || earlier.term > later.term) return false;
+  const Revision copied{copy.number("SELECT main FROM revisions ORDER BY row DESC LIMIT 1")};
+  const bool may_hold_more =
+      backend::compacted_revision(own) > std::max(copied, backend::compacted_revision(copy)) ||
+      copy.number("SELECT count(*) FROM (SELECT 1 FROM v2 LIMIT 1)") > 0;
+  if (earlier.applied < later.applied && may_hold_more) return false;
   backend::verify_backend(own);
   return true;
 } catch (const backend::SqliteError&) {
@@ -118,7 +125,7 @@ Status clear_backend_copy(const Layout& place, const Log& log) {
   if (is_outdated_copy(place)) {
     log.warn(
         "member/snap/db is an outdated copy of table.db, and is not used; replacing it with a "
-        "link. To go back to a backup, run `quoratectl snapshot restore`");
+        "link. table.db still has that state, and `quoratectl undo` can go back to it");
     return replace();
   }
   const auto kept = set_snap_aside(place);
@@ -150,7 +157,8 @@ Snap examine_snap(const Layout& layout) {
   }
   const auto items = PosixDisk{}.list(database.parent_path());
   const auto is_snap_file = [](const DirItem& item) {
-    return item.name.find(".snap") != std::string::npos;
+    return item.name.ends_with(".snap") || item.name.ends_with(".snap.db") ||
+           item.name.ends_with(".snap.broken");
   };
   if (!items || std::ranges::any_of(*items, is_snap_file)) return Snap::foreign;
   if (fs::symlink_status(database, ignored).type() == fs::file_type::not_found) return Snap::empty;

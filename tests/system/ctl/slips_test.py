@@ -71,6 +71,18 @@ class EmptyReads(SlipCase):
                              ("ls --from-file a.db b.db c.db", 128),
                              ("get --from-file a.db b.db z", 0)):
             self.assertIn("does not read b.db", self.line(text, status).stderr)
+        for read in ("ls", "tree", "log", "du"):
+            self.assertIn("write: --from-file a.db", self.line(f"{read} a.db").stderr)
+
+    def test_an_export_from_a_backup_replaces_no_backup(self):
+        self.server.put("app/a", "1")
+        self.line("snapshot save a.db")
+        saved = self.file("a.db").read_bytes()
+        self.file("b.db").write_bytes(saved)
+        for name in ("a.db", "b.db"):
+            done = self.line(f"export '' --format json --from-file a.db {name}", 128)
+            self.assertIn(f"{name} looks like a backup", done.stderr)
+            self.assertEqual(self.file(name).read_bytes(), saved)
 
     def test_v2_keys_in_a_backup_are_named(self):
         self.await_archive()  # so the v2 keys are not in the archive's snapshot
@@ -141,6 +153,15 @@ class WrongSources(SlipCase):
         self.assertRegex(self.line("ls --from-file nights", 1).stderr,
                          f"{newest}\n.*cut.db is newer")
 
+    def test_a_copied_folder_names_the_snapshot_with_a_later_revision_too(self):
+        self.file("nights").mkdir()
+        for name, time in (("monday", 2), ("friday", 1)):
+            self.server.put("app/a", name)
+            self.line(f"snapshot save nights/{name}.db")
+            os.utime(self.file(f"nights/{name}.db"), (time, time))
+        self.assertIn("friday.db has a later revision",
+                      self.line("ls --from-file nights", 1).stderr)
+
     def test_a_folder_of_compressed_snapshots_names_the_newest(self):
         self.file("nights").mkdir()
         for name, time in (("monday", 1), ("friday", 2)):
@@ -203,6 +224,7 @@ class SavesAndFlags(SlipCase):
 
     def test_an_unknown_flag_gets_the_similar_ones(self):
         for text, meant in (("diff --time 1h", "--from-time or --to-time"),
+                            ("log --time 1h", "--since"),
                             ("undo --time=1h", "--to-time"), ("undo --rev 3", "--to-revision"),
                             ("get k --revision 3", "--rev"), ("get k --perfix", "--prefix"),
                             ("snapshot restore s --data_dir d", "--data-dir")):

@@ -217,7 +217,7 @@ class DbLinkTest(SnapshotCase):
         at = f"--endpoints={member.url}"
         self.shell(f"ln -s {DB} pointer; ln -s a/member/snap folder")
         for target in (DB, TABLE, TABLE + "-wal", "a/member/wal/00000001.wal", "pointer",
-                       "folder/db"):
+                       "folder/db", "a/member/wal/LOCK"):
             for words in (("snapshot", "save"), ("export", "--format=json", ""),
                           ("status", "--report")):
                 with self.subTest(target=target, words=words):
@@ -276,6 +276,24 @@ class DbLinkTest(SnapshotCase):
         member.await_line("member/snap/db is an outdated copy of table.db")
         self.assert_link()
         self.assertEqual(self.kept(), [])
+
+    def test_an_earlier_backend_is_kept_once_its_state_is_compacted(self):
+        member, earlier, _ = self.two_moments()
+        member.start().ask("kv/compaction", {"revision": member.put("other", "1")})
+        member.stop()
+        os.remove(self.path(DB))
+        self.write(DB, earlier)
+        self.assertIn(b"For the member's newest state, name", self.run_ctl(
+            "ls", "--from-file", DB, "--skip-hash-check").stderr)
+        self.assertEqual(member.start().get("colour"), "green")
+        self.assertEqual(self.kept(), [earlier])
+
+    def test_a_saved_snapshot_beside_the_link_does_not_stop_a_copy(self):
+        member = self.stopped()
+        self.save(member.start(), "a/member/snap/etcd.snapshot.db")
+        member.stop()
+        self.shell("mv a original; cp -r original a")
+        self.assertEqual(member.start().get("colour"), "blue")
 
     def test_an_outdated_copy_is_kept_if_the_backend_is_corrupt(self):
         member, earlier, later = self.two_moments()

@@ -59,6 +59,15 @@ Status settle_steps(Store& store, const pb::TxnRequest& steps, int begin, int en
   return write(middle, end);
 }
 
+// A deletion without conditions stops at the first key that the user may not write, so no later one
+// may be in flight then. The server checks the permissions of a branch that never runs, too.
+bool may_be_denied(Store& store, const std::vector<pb::TxnRequest>& requests) {
+  if (requests.size() < 2 || !requests.front().compare().empty()) return false;
+  pb::TxnRequest probe;
+  for (const pb::TxnRequest& each : requests) probe.mutable_failure()->MergeFrom(each.success());
+  return !store.txn(probe);  // any other refusal leaves the permissions unknown
+}
+
 Status write_batch(Store& store, const pb::TxnRequest& batch, Plan::Report report,
                    Plan::Written written) {
   std::vector<pb::TxnRequest> requests;
@@ -67,6 +76,14 @@ Status write_batch(Store& store, const pb::TxnRequest& batch, Plan::Report repor
   }
   Status done;
   int index = 0;
+  if (may_be_denied(store, requests)) {
+    for (; done && index < batch.success_size(); ++index) {
+      const pb::TxnRequest& steps = batch.success(index).request_txn();
+      done = settle_steps(store, steps, 0, steps.success_size(),
+                          store.txn(requests[static_cast<std::size_t>(index)]), report, written);
+    }
+    return done;
+  }
   for (auto& response : v3::send_each(store.client(), requests, store.timeout())) {
     const pb::TxnRequest& steps = batch.success(index++).request_txn();
     if (!done && result_of(response) != StepResult::done) continue;

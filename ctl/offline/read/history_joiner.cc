@@ -39,13 +39,23 @@ bool HistoryJoiner::is_after(Index index, Clock::Wall time) const {
 
 void HistoryJoiner::place_times(const std::string& id,
                                 FunctionRef<backup::TimePlace(const backup::Wanted&)> place) {
+  const auto find = [&](std::int64_t second) {
+    backup::TimePlace found = place(wanted_at(second, id));
+    if (found.is_unknown && !std::exchange(has_warned_of_clock_, true)) {
+      scan_.warn(
+          "a clock was wrong or was set back, so changes of that time may have other times. "
+          "Look at " +
+          found.readings + " too");
+    }
+    return found;
+  };
   if (query_.since > 0) {
-    const backup::TimePlace found = place(wanted_at(query_.since - 1, id));
+    const backup::TimePlace found = find(query_.since - 1);
     if (!begin_) begin_ = found;
     begin_->earliest = std::min(begin_->earliest, found.earliest);
     begin_->first_pass = std::min(begin_->first_pass, found.first_pass);
   }
-  if (query_.until != INT64_MAX) end_ = std::max(end_, place(wanted_at(query_.until, id)).latest);
+  if (query_.until != INT64_MAX) end_ = std::max(end_, find(query_.until).latest);
 }
 
 bool HistoryJoiner::is_intact(const backup::SnapshotInfo& snapshot) {

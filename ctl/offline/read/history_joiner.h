@@ -48,6 +48,7 @@ class HistoryJoiner {
   Index end_;                               // no change behind this entry has a time in the span
   backup::LatestTime latest_;               // of all that was read; a single snapshot has no time
   bool is_past_time_ = false;
+  bool has_warned_of_clock_ = false;
   std::optional<backup::Gap> gap_;           // that ends what was read so far
   std::set<std::string, std::less<>> live_;  // the selected keys that exist at `known_`
   std::map<std::filesystem::path, bool> is_intact_;

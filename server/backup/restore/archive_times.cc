@@ -13,9 +13,6 @@
 namespace quorate::backup {
 namespace {
 
-// NTP and leap seconds set a clock back by less, and a block may be dated this much too late
-// (block_times.cc). The clocks of two members may differ by kLongSilence.
-constexpr std::chrono::seconds kSmallStep{3};
 // A file shows only the time of its first block, and a wrong clock may have begun several files.
 // So this much is read on each side of the place where the first blocks pass the time.
 constexpr std::uint64_t kNeighbourBytes = std::uint64_t{128} << 20;

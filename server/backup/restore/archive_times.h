@@ -13,6 +13,10 @@
 
 namespace quorate::backup {
 
+// NTP and leap seconds set a clock back by less, and a block may be dated this much too late
+// (block_times.cc). The clocks of two members may differ by kLongSilence.
+inline constexpr std::chrono::seconds kSmallStep{3};
+
 // Requires: `wanted` has a time, and the segments are in the order of the log.
 [[nodiscard]] TimePlace place_time(const History& history, const Wanted& wanted);
 

@@ -175,27 +175,37 @@ Error ambiguous(const Catalog& catalog) {
   return {Code::failed_precondition, text};
 }
 
-// The member whose clock is furthest behind has the latest state at the wanted time. Fails if
-// another member has dated that state much later. Only exact times exclude that it merely lagged.
-Status check_clocks(const Reach& chosen, const Reach& other, const Wanted& wanted) {
-  const Revision first = other.end.reached.revision;
-  const Revision last = chosen.end.reached.revision;
-  if (!wanted.time || other.next_timing != Timing::exact || first >= last) return {};
+// The member whose clock is furthest behind has the latest state at the wanted time. True if the
+// other member has dated that state later by more than `skew`. Only exact times exclude that it
+// merely lagged.
+bool is_dated_later(const Reach& chosen, const Reach& other, const Wanted& wanted,
+                    std::chrono::seconds skew) {
+  if (!wanted.time || other.next_timing != Timing::exact ||
+      other.end.reached.revision >= chosen.end.reached.revision) {
+    return false;
+  }
   Wanted later = wanted;
-  later.time = *wanted.time + kLongSilence;
-  const TimePlace place = place_time(*other.history, later);
-  if (place.first_pass >= chosen.place.earliest) return {};
-  return unknown_state({.readings = revision_range(first, last), .is_unknown = true}, *wanted.time);
+  later.time = *wanted.time + skew;
+  return place_time(*other.history, later).first_pass < chosen.place.earliest;
 }
 
-Result<const Reach*> choose(const Catalog& catalog, const std::vector<Reach>& reaches,
+Result<const Reach*> choose(const Catalog& catalog, std::vector<Reach>& reaches,
                             const Wanted& wanted) {
-  if (any_pair(reaches, has_forked)) return ambiguous(catalog);
-  const Reach& chosen = *std::ranges::max_element(reaches, {}, [](const Reach& each) {
+  if (any_pair(reaches, has_forked)) {
+    Error error = ambiguous(catalog);
+    if (!wanted.time) return error;
+    error.message += "\nIf these are members of one cluster, a clock was wrong at that time";
+    error.message += kRevisionAdvice;
+    return error;
+  }
+  Reach& chosen = *std::ranges::max_element(reaches, {}, [](const Reach& each) {
     return std::tie(each.end.reached.index, each.end.reached.time);
   });
   for (const Reach& other : reaches) {
-    if (const Status agreed = check_clocks(chosen, other, wanted); !agreed) return agreed.error();
+    if (!is_dated_later(chosen, other, wanted, kSmallStep)) continue;
+    chosen.place.readings = revision_range(other.end.reached.revision, chosen.end.reached.revision);
+    chosen.place.is_unknown = is_dated_later(chosen, other, wanted, kLongSilence);
+    if (chosen.place.is_unknown) return unknown_state(chosen.place, *wanted.time);
   }
   return &chosen;
 }
@@ -328,7 +338,7 @@ Result<RestorePlan> plan_within(Catalog catalog, const Wanted& wanted) {
     warnings.push_back(other.path.string() + " cannot be read, and is left out: " + other.fault);
   }
   for (;;) {
-    const auto reaches = reaches_of(catalog, wanted);
+    auto reaches = reaches_of(catalog, wanted);
     if (!reaches) return reaches.error();
     if (reaches->empty()) {
       if (bad_snapshot) return Error{Code::data_loss, bad_snapshot->why};

@@ -76,6 +76,8 @@ class ClockTest(BothBackupsCase):
         self.check_log(4, 6, [mistake])
         self.check_refused(2.9, old, ahead)
         for source in self.sources:
+            done = self.read(source, "log", f"--since={self.at(2.5)}", f"--until={self.at(2.9)}")
+            self.assertIn(f"Look at any revision from {old} to {ahead}", done.stderr)
             end = datetime.datetime.fromisoformat(self.spans(source)[-1]["to"]["time"])
             self.assertLess(end.timestamp(), self.at(9))
             self.assertIn("nearest earlier state",
@@ -147,6 +149,7 @@ class ClockTest(BothBackupsCase):
             shutil.copytree(self.path(member.name + "s"), self.folder, dirs_exist_ok=True)
         done = self.dry_run(self.folder, f"--time={self.at(2)}")
         self.assertIn(json.loads(done.stdout)["revision"], revisions[:2])
+        self.assertIn("clocks have differed a little", done.stdout + done.stderr)
         self.assertIn(f"any revision from {revisions[2]} to {revisions[3]}",
                       self.dry_run(self.folder, f"--time={self.at(6.5)}", status=1).stderr)
 

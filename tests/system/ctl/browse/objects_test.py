@@ -193,9 +193,7 @@ class Objects(BrowseCase):
 
 
 class Denials(BrowseCase):
-    """The objects behind a denied one were in flight with it, so the counts must include them."""
-
-    def test_the_counts_are_exact(self):
+    def test_an_import_counts_the_writes_in_flight_and_a_deletion_stops(self):
         keys = ["/registry/a/1", "/registry/b/1", "/registry/b/2"]
         self.put_all(keys)
         file = os.path.join(self.scratch, "keys.json")
@@ -206,8 +204,8 @@ class Denials(BrowseCase):
         self.assertIn('cannot import "/registry/a/1": etcdserver: permission denied', refusal)
         self.assertIn("2 of 3 keys are imported", refusal)
         done = self.run_ctl("del", "--pattern", "/registry/**", "--prev-kv", *login, status=1)
-        self.assertIn("cannot delete /registry/a/1: permission denied. At least 2 of 3",
-                      done.stderr)
+        self.assertIn("cannot delete /registry/a/1: permission denied", done.stderr)
+        done = self.run_ctl("del", "--pattern", "/registry/b/*", "--prev-kv", *login)
         self.assertEqual(done.stdout, "2\n/registry/b/1\nnew\n/registry/b/2\nnew\n")
 
 

@@ -462,7 +462,8 @@ void Judge::check_disks() {
       report(
           !member.is_learner && full_voters == voters_.size(),
           fmt::format("The disk of {} is full, so it refuses puts.", name),
-          "Enlarge the disk, or delete other files there. The server then resumes automatically.");
+          "Enlarge the disk, or delete other files there. The server then resumes automatically. "
+          "If `quoratectl du` shows much history, a compaction frees space too.");
     } else if (is_stalled(member)) {
       report(!member.is_learner && 2 * stalled_voters >= voters_.size(),
              fmt::format("The WAL of {} has stalled for {} s.", name, member.wal_wait_seconds),

@@ -143,15 +143,16 @@ LeaderLinks::Step LeaderLinks::tick(LinkView view, Term term, MemberId heir, Clo
   return {.asks = true, .successor = successor};
 }
 
-// If no voter reports, as etcd does not, the leader acts only on the plainest evidence: it dials a
-// voter, and none dials it.
+// If no voter reports, as etcd does not, the leader acts only on the plainest evidence: it dials
+// several voters, and none dials it. A single voter may be the one whose DNS is broken.
 MemberId LeaderLinks::successor_in(const LinkView& view, MemberId heir) const {
-  const auto is_without_report_and_dial = [&](MemberId voter) {
-    return voter == self_ || (!view.reports.contains(voter) && !can_dial(view, voter, self_));
-  };
-  if (view.leader == self_ && std::ranges::all_of(view.voters, is_without_report_and_dial))
-    return heir;
-  return better_leader(view);
+  int dialed_voters = 0;
+  for (const MemberId voter : view.voters) {
+    if (voter == self_) continue;
+    if (view.reports.contains(voter) || can_dial(view, voter, self_)) return better_leader(view);
+    if (can_dial(view, self_, voter)) ++dialed_voters;
+  }
+  return view.leader == self_ && dialed_voters > 1 ? heir : MemberId{};
 }
 
 }  // namespace quorate::membership

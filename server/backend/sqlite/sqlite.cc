@@ -43,11 +43,12 @@ SqliteError::Cause cause_of(int code) {
   }
 }
 
-// No checksum covers the schema. A flipped bit there shows only as a table, a column or a primary
-// key that the file lacks. Any other error in a valid statement is the library's.
+// No checksum covers the schema. A flipped bit there shows only as an unknown format, or as a
+// table, a column or a primary key that the file lacks. Any other error in a valid statement is the
+// library's.
 bool is_about_schema(std::string_view error) {
   return error.starts_with("no such table") || error.find("column") != std::string_view::npos ||
-         error.find("PRIMARY KEY") != std::string_view::npos;
+         error.find("PRIMARY KEY") != std::string_view::npos || error == "unsupported file format";
 }
 
 }  // namespace

@@ -216,6 +216,13 @@ TEST_CASE("a member that dials nobody leads only until a snapshot is needed") {
   CHECK(members.run(5min) == 0);
 }
 
+TEST_CASE("a leader does not hand over to the only etcd that is up, which may have no DNS") {
+  DialingMembers members{3};
+  members.etcd = {1, 2};
+  members.dials = [](auto from, auto to) { return from == 0 && to == 1; };
+  CHECK(members.run(5min) == 0);
+}
+
 TEST_CASE("a leader stays if the voters cannot dial it only for a moment") {
   DialingMembers members{3};
   for (int second = 0; second < 20; ++second) {

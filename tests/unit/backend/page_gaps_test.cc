@@ -6,6 +6,7 @@
 
 #include "common/rng.h"
 #include "server/backend/vacuum.h"
+#include "server/backend_port/repack_rule.h"
 #include "tests/unit/backend/sample_rows.h"
 #include "tests/unit/common/temp_dir.h"
 
@@ -39,6 +40,7 @@ struct GapFixture {
     REQUIRE(file.writer().has_stale_gaps());
     file.writer().measure_gaps();
     const replica::BackendSize before = file.writer().size();
+    REQUIRE(replica::is_repack_worthwhile(before.used_bytes, before.gap_bytes));
     Vacuum vacuum{file, Log{}};
     vacuum.begin(Vacuum::Trigger::request);
     while (*vacuum.step() == Vacuum::Next::step) {
@@ -63,9 +65,8 @@ TEST_CASE("the estimate of the gaps is what a repack frees, before any checkpoin
     std::int64_t rows, bytes_min, bytes_max;
     std::uint64_t dropped_percent;
   };
-  for (const Load& load :
-       {Load{60'000, 200, 200, 5}, Load{30'000, 0, 100, 60}, Load{10'000, 1400, 1400, 30},
-        Load{15'000, 0, 3000, 20}, Load{5000, 0, 12'000, 40}}) {
+  for (const Load& load : {Load{60'000, 200, 200, 5}, Load{30'000, 0, 100, 60},
+                           Load{10'000, 1400, 1400, 30}, Load{15'000, 0, 3000, 20}}) {
     CAPTURE(load.bytes_max);
     GapFixture f;
     f.write(load.rows, load.bytes_min, load.bytes_max);
@@ -73,6 +74,15 @@ TEST_CASE("the estimate of the gaps is what a repack frees, before any checkpoin
     f.drop_at_random(load.dropped_percent, load.rows * 2 / 3);
     f.check_estimate();
   }
+}
+
+// Such rows alone leave too few gaps for a repack, so small rows add some.
+TEST_CASE_FIXTURE(GapFixture, "the estimate of the gaps holds for rows with overflow pages") {
+  write(30'000, 200, 200);
+  write(5000, 0, 12'000);
+  CHECK(estimate_anew() == 0);
+  drop_at_random(40, 33'000);
+  check_estimate();
 }
 
 TEST_CASE_FIXTURE(GapFixture, "the gaps in tables without row numbers count too") {

@@ -59,13 +59,14 @@ TEST_CASE_FIXTURE(StoppedMember, "if a call fails, an export fails or is complet
 }
 
 TEST_CASE_FIXTURE(StoppedMember, "if a call fails, a start does not take the files for corrupt") {
-  bool asks_for_verification = false;
+  bool names_io_error = false;
   for (FaultSweep sweep{FaultSweep::Reads::keep_failing}; sweep.next();) {
     const Error error = sweep.run([&] { return start_in(place); }).error();
     CHECK_MESSAGE(error.code != Code::data_loss, error.message);
-    asks_for_verification |= error.code == Code::aborted;
+    CHECK_MESSAGE(error.code != Code::aborted, error.message);  // asks for a verification
+    names_io_error |= error.message.find("disk I/O error") != std::string::npos;
   }
-  CHECK(asks_for_verification);
+  CHECK(names_io_error);
 }
 
 TEST_CASE_FIXTURE(StoppedMember, "if a call fails, a defragmentation loses nothing") {

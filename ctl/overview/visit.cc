@@ -141,6 +141,7 @@ EndpointFacts Visit::facts() const {
     told.settings.assign(overview->settings().begin(), overview->settings().end());
     quoratepb::OverviewResponse rest = *overview;
     rest.clear_settings();  // the report hides more of them than the server has
+    rest.clear_cluster_token();
     add("Overview", rest);
   }
   return told;

@@ -29,7 +29,7 @@ Json = dict[str, Any]
 NAMES = "abcdefg"  # three voters, a read replica, and machines for replacements and scaling
 PASSWORDS = {"root": wire.PASSWORD, "app": "app-password"}
 BUCKET = "s3://backups/soak"
-SLOW_BACKUPS = "a"  # this machine's --backup-dir is on a slow disk
+SLOW_BACKUPS = "a"  # this machine's --backup-dir is on a disk that is slow in each storm
 DRIVER = "10.9.2.254"
 # Short periods and small limits, so that a run of minutes has all kinds of background work.
 PACE = ("--compact-hash-check-time=10s", "--backup-interval=45s", "--backup-keep=3",
@@ -82,8 +82,6 @@ class Deployment:
             f"--root-password-file={self.directory}/root-password", f"--backup-url={BUCKET}",
             "--backup-continuous", f"--backup-recipients={recipient}", *self.tls_flags(machine)]
         machine.hardware.give_second_disk(machine.backup_dir)
-        if machine.name == SLOW_BACKUPS:
-            machine.hardware.set("place_milliseconds", 300)
         machine.environment = machine.hardware.environment | self._variables(f"{DRIVER}:9000")
 
     def tls_flags(self, machine: Machine) -> list[str]:

@@ -8,7 +8,7 @@ import time
 from collections.abc import Iterator, Sequence
 
 from stress.soak.clients.connections import leads
-from stress.soak.deployment import Deployment
+from stress.soak.deployment import SLOW_BACKUPS, Deployment
 from stress.soak.faults import FAULTS, MILD, RESTARTING
 from stress.soak.loads import LOADS
 from stress.soak.machine import Machine
@@ -42,12 +42,15 @@ class Storms:
         return self._timeline.start(functools.partial(self._run, [*kinds, *loads]))
 
     def _run(self, kinds: Sequence[str]) -> None:
+        slow = next(each for each in self._deployment.machines if each.name == SLOW_BACKUPS)
+        slow.hardware.set("place_milliseconds", 300)  # too slow for the archive to keep up
         threads = [self._timeline.start(functools.partial(
             self._inject, kind, self._turns["network" if kind in NETWORK_FAULTS else kind],
             random.Random(self._rng.random()))) for kind in kinds]
         time.sleep(STORM_SECONDS if not threads else 0)
         for thread in threads:
             thread.join()
+        slow.hardware.set("place_milliseconds", 0)
         self._deployment.is_stormy = False
 
     def _inject(self, kind: str, turn: threading.Lock, rng: random.Random) -> None:

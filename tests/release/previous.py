@@ -30,6 +30,10 @@ ACCEPTED: dict[tuple[str, str], str] = {
         "a start takes a missing table.db back from its hard link, member/snap/db",
     ("examples", "docs/data-directory.md line 103"):
         "readlink prints nothing for member/snap/db, which is a hard link",
+    ("tests", "backup a source that cannot be restored is refused in etcd's words"):
+        "the error for an empty file says that it is empty, and not `invalid argument`",
+    ("tests", "hardened OtherOwners.test_a_working_directory_of_another_user"):
+        "it restores an empty file, which is now refused before the directory is tried",
     ("tests", "ctl_compare_maintenance line 71"): "the error says that the file is not a snapshot",
     **{("tests", f"{test} ExportTest.test_all_pages_are_of_one_revision"):
        "an empty export says so on stderr" for test in ("ctl_export", "ctl_export_etcd")},

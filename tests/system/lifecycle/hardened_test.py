@@ -98,10 +98,12 @@ class OtherOwners(HardenedCase):
 
     def test_a_working_directory_of_another_user(self):
         """As with `sudo -u etcd` in /root."""
-        self.give_to_service(self.directory)
+        run_ctl(f"--endpoints={self.single().url}", "snapshot", "save", self.path("saved.db"),
+                status=0)
+        os.chown(self.path("saved.db"), SERVICE_USER, SERVICE_USER)
+        os.chown(self.directory, SERVICE_USER, SERVICE_USER)
         closed = self.path("closed")
         os.mkdir(closed, 0o700)
-        pathlib.Path(self.path("saved.db")).touch()
         urls = [f"--listen-{kind}-urls=http://127.0.0.1:{free_port()}"
                 for kind in ("client", "peer")]
         for program, *words in ([self.program, *urls, "--advertise-client-urls=http://127.0.0.1:1"],

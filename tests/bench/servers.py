@@ -43,6 +43,8 @@ class Contender:
 class Member(Server):
     """One server process. All flags have their defaults, but for the quota and the log level."""
 
+    cpus = None
+
     def __init__(self, contender: Contender, directory: Path, name: str,
                  has_tls: bool = False) -> None:
         super().__init__(contender.server, directory, name, f"--quota-backend-bytes={10**11}",

@@ -31,8 +31,6 @@ class LoneServer(Server):
         self.member_id = _first_8_bytes((self.peer_url + CLUSTER_TOKEN).encode())
         self.cluster_id = _first_8_bytes(self.member_id.to_bytes(8, "big"))
         self.forms([self])
-        if role == "quorate":
-            self.flags.append("--client-threads=1")  # regardless of the number of CPUs
         os.makedirs(directory, exist_ok=True)
         try:
             self._start_as_service(os.path.join(directory, "notify"), options)

@@ -12,6 +12,7 @@ import time
 
 from support.encoding import key_value
 from support.ports import free_port
+from support.preload import showing_cpus
 from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 # A server would read the developer's own ETCD_* variables as flags.
@@ -25,6 +26,9 @@ class Server:
 
     host = "127.0.0.1"
     tls = None  # an SSLContext, if the test's own requests need one
+    # It gets the defaults of such a machine: connection threads, and more readers and handshake
+    # threads. With None it sees the real CPUs.
+    cpus = 8
 
     def __init__(self, program, directory, name, *flags, ports=None):
         self.program, self.name, self.flags = program, name, list(flags)
@@ -61,9 +65,10 @@ class Server:
     def spawn(self, *flags, through=(), **options):
         """Starts the process without waiting. `flags` apply to this start only. `through` is a
         command that runs the server, and `options` are for subprocess.Popen."""
+        environment = {**os.environ, **self.environment}
         with open(self.log_file, "ab") as log:
             usual = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log,
-                     "env": {**os.environ, **self.environment}}
+                     "env": showing_cpus(self.cpus, environment) if self.cpus else environment}
             self.process = subprocess.Popen([*through, *self.command(), *flags], **usual | options)
 
     def is_ready(self):

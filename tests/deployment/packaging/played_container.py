@@ -59,6 +59,8 @@ class Service:
 class Container(Server):
     """Has a network of its own. The volumes are in `folder`, and outlive the container."""
 
+    cpus = None  # it cannot see the library for that
+
     def __init__(self, folder, image, service):
         self.root = Path(tempfile.mkdtemp(dir=folder))
         super().__init__(image.program, folder, self.root.name, ports=(2379, 2380))

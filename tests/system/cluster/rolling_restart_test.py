@@ -116,7 +116,7 @@ def main():
     args = arguments()
     with tempfile.TemporaryDirectory(prefix="quorate-rolling-") as directory:
         learn_messages(directory)
-        members = make_members(args.server, directory, ("a", "b", "c"), "--client-threads=1")
+        members = make_members(args.server, directory, ("a", "b", "c"))
         with kept_in_sight(members):
             start_all(members)
             check_rolling_restart(members)

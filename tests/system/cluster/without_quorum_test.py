@@ -195,8 +195,7 @@ def main():
     args = arguments("ctl")
     with tempfile.TemporaryDirectory(prefix="quorate-no-quorum-") as directory:
         learn_messages(directory)
-        members = make_members(args.server, directory, ("a", "b", "c"), *QUICK,
-                               "--client-threads=1")
+        members = make_members(args.server, directory, ("a", "b", "c"), *QUICK)
         with kept_in_sight(members):
             start_all(members)
             check_lost_quorum(members)

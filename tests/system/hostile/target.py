@@ -36,7 +36,7 @@ class Target(Server):
         certificate, key = issue(directory, "localhost")
         self.forms([self], f"--cert-file={certificate}", f"--key-file={key}",
                    "--client-handshake-timeout=3s", "--client-header-timeout=3s",
-                   "--client-body-timeout=3s", "--client-threads=1", "--log-level=error", *flags)
+                   "--client-body-timeout=3s", "--log-level=error", *flags)
 
         def limit_descriptors():
             if descriptors is not None:

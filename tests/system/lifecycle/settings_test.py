@@ -105,6 +105,15 @@ class Storage(MemberCase):
                     for kind in ("reader-", "connections-")]
         wait_for("there are so many threads", lambda: counts() == [7, 5])
 
+    def test_eight_cpus_get_connection_threads_and_two_cpus_get_none(self):
+        usual, small = self.member("a"), self.member("b")
+        small.cpus = 2
+        for member, expected in ((usual, [8, 4, 8]), (small, [2, 0, 4])):
+            member.forms([member])
+            line, = member.start().lines("memory budgets and threads")
+            self.assertEqual([line[name] for name in ("usable-cpus", "client-threads",
+                                                      "reader-threads")], expected)
+
     def test_without_a_cache_a_value_comes_from_the_backend(self):
         for name, flag, expected in (("a", "--value-cache-bytes=1000000", "written"),
                                      ("b", "--value-cache-bytes=0", "edited")):

@@ -134,9 +134,9 @@ class SnapshotTest(AuditCase, SnapshotCase):
         self.check_curl_fails(member, member.stop)
 
 
-class ConnectionThreadsTest(SnapshotTest):
+class MainThreadTest(SnapshotTest):
     def member(self, name, *flags):
-        return super().member(name, "--client-threads=2", *flags)
+        return super().member(name, "--client-threads=0", *flags)
 
 
 if __name__ == "__main__":

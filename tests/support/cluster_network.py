@@ -42,7 +42,7 @@ def make_networks():
 class Machine(ClusterMember):
     """A member whose disk can be filled and whose peer network can be disconnected."""
 
-    disk_bytes = DISK_BYTES
+    disk_bytes = DISK_BYTES  # of a tmpfs; with 0 it uses the real disk
 
     def __init__(self, program, directory, name, *flags):
         super().__init__(program, directory, name, SMALL_LOG, *flags)
@@ -53,8 +53,9 @@ class Machine(ClusterMember):
         self.peer_url = f"http://10.9.1.{number}:2380"
         self._disk = self.directory
         os.mkdir(self._disk, 0o700)
-        subprocess.run(["mount", "-t", "tmpfs", "-o", f"mode=700,size={self.disk_bytes}",
-                        "tmpfs", self._disk], check=True)
+        if self.disk_bytes:
+            subprocess.run(["mount", "-t", "tmpfs", "-o", f"mode=700,size={self.disk_bytes}",
+                            "tmpfs", self._disk], check=True)
         self.directory = os.path.join(self._disk, "data")
         self._others = os.path.join(self._disk, "others")
         self._holder = hold_namespaces("--net")
@@ -99,4 +100,5 @@ class Machine(ClusterMember):
         super().stop_if_running()
         self._holder.stdin.close()
         self._holder.wait()
-        subprocess.run(["umount", "--lazy", self._disk], check=True)
+        if self.disk_bytes:
+            subprocess.run(["umount", "--lazy", self._disk], check=True)

@@ -29,6 +29,7 @@ struct Options {
   std::size_t connections = 10;
   std::size_t streams = 100;
   bool random_order = false;
+  std::string token;
 };
 
 grpc::ChannelOptions channel_options(const Options& options) {
@@ -54,11 +55,8 @@ void fill_keys(const Options& options) {
   Loop loop;
   Calls calls{loop,
               options.endpoint,
-              {std::string{options.ops == 1 ? kPutMethod : kTxnMethod},
-               request,
-               {},
-               options.connections,
-               options.streams}};
+              {std::string{options.ops == 1 ? kPutMethod : kTxnMethod}, request, options.token,
+               options.connections, options.streams}};
   const std::uint64_t requests = (count + options.ops - 1) / options.ops;
   const auto begin = Steady::now();
   calls.set_limit(requests);
@@ -100,6 +98,7 @@ void add_fill(CLI::App& app, Run& run) {
   fill->add_option("--connections", options->connections)->capture_default_str();
   fill->add_option("--streams", options->streams, "of each connection")->capture_default_str();
   fill->add_flag("--random-order", options->random_order);
+  fill->add_option("--token", options->token);
   const auto add = [&run, options](CLI::App* command, auto job) {
     command->callback([&run, options, job] {
       run.job = [&run, options, job] {

@@ -7,18 +7,18 @@ import shutil
 import signal
 import subprocess
 import threading
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
 from stress.overload import wire
 from stress.soak.checks.history import History
 from stress.soak.hardware import SOURCE, Hardware
-from stress.soak.machine import Machine
+from stress.soak.machine import DISK_BYTES, Machine, by_size
 from stress.soak.pki import SERVICE, Pki
 from stress.soak.switch import Switch
 from stress.soak.timeline import Timeline
-from support.cluster_network import make_networks
+from support.cluster_network import SMALL_LOG, make_networks
 from support.container_hosts import Hosts
 from support.ctl import endpoints, run_ctl
 from support.object_store import KEY_ID, SECRET, Proxy, Store
@@ -34,6 +34,11 @@ DRIVER = "10.9.2.254"
 # Short periods and small limits, so that a run of minutes has all kinds of background work.
 PACE = ("--compact-hash-check-time=10s", "--backup-interval=45s", "--backup-keep=3",
         "--snapshot-catchup-entries=100", "--bcrypt-cost=4")
+CPUS = (2, 3, 8, 8)  # a machine has no connection threads, one, or four
+HEAVY_QUOTA = 400_000_000
+HEAVY_PACE = ("--compact-hash-check-time=10s", "--backup-interval=5m", "--backup-keep=2",
+              "--bcrypt-cost=4")
+CHECKED_KEYS = b":"  # in the heavy profile, the keys before this one belong to the load
 
 
 class StoreProxy(Proxy):
@@ -46,10 +51,11 @@ class StoreProxy(Proxy):
 
 class Deployment:
     def __init__(self, directory: Path, server: str, old_server: str | None, ctl: str,
-                 kinds: Sequence[str], timeline: Timeline) -> None:
+                 kinds: Sequence[str], timeline: Timeline, seed: int, is_heavy: bool) -> None:
         self.directory, self.timeline = directory, timeline
         self.kinds = kinds  # the faults, operations and optional checks of this run
-        self.history = History()
+        self.is_heavy = is_heavy  # the members use the real disk, and no bucket
+        self.history = History(CHECKED_KEYS) if is_heavy else History()
         self.read_bursts: set[object] = set()
         self.is_stormy = False  # a fault may keep a member from working
         self.server, self.old_server, self._ctl = server, old_server, ctl
@@ -68,19 +74,27 @@ class Deployment:
         subprocess.run(["age-keygen", "-o", self.identity], check=True, capture_output=True)
         (directory / "root-password").write_text(PASSWORDS["root"])
         self.machines = [Machine(old_server or server, directory, name, Hardware(library, name),
-                                 self.switch, timeline) for name in NAMES]
+                                 self.switch, timeline, 0 if is_heavy else DISK_BYTES)
+                         for name in NAMES]
         if self.switch:
             self.switch.start()
         for machine in self.machines:
             machine.old_program = old_server
+            machine.cpus = random.Random(f"{seed} cpus {machine.name}").choice(CPUS)
             self._configure(machine)
 
     def _configure(self, machine: Machine) -> None:
         recipient = self.identity.read_text().partition("public key: ")[2].split()[0]
         machine.flags += [
-            f"--join={SERVICE}", "--initial-cluster-token=soak", "--auto-repair", *PACE,
-            f"--root-password-file={self.directory}/root-password", f"--backup-url={BUCKET}",
-            "--backup-continuous", f"--backup-recipients={recipient}", *self.tls_flags(machine)]
+            f"--join={SERVICE}", "--initial-cluster-token=soak", "--auto-repair",
+            f"--root-password-file={self.directory}/root-password", "--backup-continuous",
+            *self.tls_flags(machine)]
+        if self.is_heavy:
+            machine.flags.remove(SMALL_LOG)
+            machine.flags += HEAVY_PACE
+            machine.compaction_flags = by_size(HEAVY_QUOTA)
+        else:
+            machine.flags += [*PACE, f"--backup-url={BUCKET}", f"--backup-recipients={recipient}"]
         machine.hardware.give_second_disk(machine.backup_dir)
         machine.environment = machine.hardware.environment | self._variables(f"{DRIVER}:9000")
 
@@ -167,25 +181,27 @@ class Deployment:
 
     # ---- quoratectl
 
-    def ctl(self, *words: str, seconds: int = 60) -> subprocess.CompletedProcess[str]:
+    def ctl(self, *words: str, seconds: int = 60,
+            at: Machine | None = None) -> subprocess.CompletedProcess[str]:
         """Runs as root. It reaches the object storage directly, without the proxy's faults."""
         certificate, key = self.pki.steady_files("root")
         try:
             done: subprocess.CompletedProcess[str] = run_ctl(
-                endpoints(*self.members()), f"--cacert={self.pki.trusted}", f"--cert={certificate}",
-                f"--key={key}", *words, program=self._ctl, timeout=seconds,
+                endpoints(*([at] if at else self.members())), f"--cacert={self.pki.trusted}",
+                f"--cert={certificate}", f"--key={key}", *words, program=self._ctl, timeout=seconds,
                 variables=self._variables(f"127.0.0.1:{self.store.port}"))
             return done
         except subprocess.TimeoutExpired:
             return subprocess.CompletedProcess(words, -1, "", f"interrupted after {seconds} s")
 
-    def status(self) -> Json:
+    def status(self, passing: Collection[str] = ()) -> Json:
+        """Findings of the kinds in `passing` do not count."""
         done = self.ctl("status", "-w", "json", "--command-timeout=5s")  # for a busy machine
         status: Json = json.loads(done.stdout) if done.stdout else {
             "health": "failing", "members": [], "findings": [{"problem": done.stderr}]}
         # The warning of lost audit lines outlasts a full disk by half an hour.
         kinds = {each.get("kind") for each in status["findings"] if each.get("level") != "remark"}
-        if kinds == {"audit"}:
+        if kinds and kinds <= {"audit", *passing}:
             status["health"] = "healthy"
         return status
 

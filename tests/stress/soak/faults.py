@@ -72,13 +72,8 @@ def partition(deployment: Deployment, victims: list[Machine], rng: random.Random
         yield f"partition between {names(victims)} and {names(others)}"
 
 
-def one_way(deployment: Deployment, victims: list[Machine], rng: random.Random) -> Iterator[str]:
-    senders, receivers = rng.sample([victims, _others(deployment, victims, rng)], 2)
-    if rng.random() < 0.5:
-        with dropping(senders, receivers):
-            yield f"loss of packets from {names(senders)} to {names(receivers)}"
-        return
-    # As a firewall does it: connections in the other direction go on working.
+def firewall(senders: list[Machine], receivers: list[Machine]) -> Iterator[str]:
+    """Connections in the other direction go on working."""
     rules = [f"to {each.address('others')} ipproto tcp dport {port} blackhole"
              for each in receivers for port in PEER_PORTS]
     for machine in senders:
@@ -86,6 +81,15 @@ def one_way(deployment: Deployment, victims: list[Machine], rng: random.Random) 
     yield f"firewall for connections from {names(senders)} to {names(receivers)}"
     for machine in senders:
         machine.ip([f"rule delete {rule}" for rule in rules])
+
+
+def one_way(deployment: Deployment, victims: list[Machine], rng: random.Random) -> Iterator[str]:
+    senders, receivers = rng.sample([victims, _others(deployment, victims, rng)], 2)
+    if rng.random() < 0.5:
+        with dropping(senders, receivers):
+            yield f"loss of packets from {names(senders)} to {names(receivers)}"
+    else:
+        yield from firewall(senders, receivers)
 
 
 def lagging_candidate(deployment: Deployment, _: list[Machine],

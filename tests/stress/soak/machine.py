@@ -22,6 +22,7 @@ from support import cluster_network
 NETWORKS = {"others": 1, "clients": 2}
 PEER_PORTS = (2380, 2381)
 PLAIN_PORT = 2378  # for the crowd, which speaks no TLS
+DISK_BYTES = 256 << 20
 BY_TIME = ("--auto-compaction-retention=20s",)
 RESTART_SECONDS = 1
 STOP_SECONDS = 20  # then SIGKILL follows SIGTERM, as under systemd
@@ -29,6 +30,10 @@ SIGNS_OF_BUGS = ("broken invariant", "terminate called", "Sanitizer")
 CRASHES = (-signal.SIGSEGV, -signal.SIGBUS, -signal.SIGFPE, -signal.SIGILL, -signal.SIGABRT)
 FAILED_WRITE = re.compile(r'"fatal".*(Input/output error|disk I/O error)')
 WAKING_SECONDS = 3  # after a pause, until all threads have surely run again
+
+
+def by_size(quota: int) -> tuple[str, ...]:
+    return "--auto-compaction-mode=size", f"--quota-backend-bytes={quota}"
 
 
 @dataclass(eq=False)
@@ -50,12 +55,11 @@ class Life:
 
 
 class Machine(cluster_network.Machine):
-    disk_bytes = 256 << 20
     host: str
 
     def __init__(self, program: str, directory: Path, name: str, hardware: Hardware,
-                 switch: Switch | None, timeline: Timeline) -> None:
-        self._switch = switch
+                 switch: Switch | None, timeline: Timeline, disk_bytes: int) -> None:
+        self._switch, self.disk_bytes = switch, disk_bytes
         super().__init__(program, str(directory), name)
         self.hardware, self._timeline = hardware, timeline
         self.number = int(self.host.rpartition(".")[2])  # the last byte of both addresses
@@ -219,5 +223,7 @@ class Machine(cluster_network.Machine):
 
     def keep_disk(self, target: Path) -> None:
         """Copies the disk, which ends with the namespaces."""
+        if not self.disk_bytes:
+            return os.rename(self._disk, target)
         shutil.copytree(self._disk, target, symlinks=True,
                         ignore=shutil.ignore_patterns("others", "ballast"))

@@ -15,7 +15,7 @@ from stress.soak.checks.status import write_problem
 from stress.soak.checks.tolerance import try_stop
 from stress.soak.clients.connections import Failed, Grpc, Http, leads
 from stress.soak.deployment import Deployment
-from stress.soak.machine import BY_TIME, PEER_PORTS, Machine
+from stress.soak.machine import BY_TIME, PEER_PORTS, Machine, by_size
 from stress.soak.violation import Violation, await_no_problem
 from support.etcd import ETCD, etcd_version
 
@@ -31,10 +31,11 @@ def _victim(deployment: Deployment, machines: list[Machine], rng: random.Random)
     return rng.choice([each for each in machines if each is not deployment.long_lived])
 
 
-def insist(deployment: Deployment, *words: str, done_if: str = "\0") -> None:
+def insist(deployment: Deployment, *words: str, done_if: str = "\0", seconds: int = 30,
+           at: Machine | None = None) -> None:
     """Repeats the command until it succeeds, or says that an earlier attempt has."""
     def problem() -> str | None:
-        done = deployment.ctl(*words, seconds=30)
+        done = deployment.ctl(*words, seconds=seconds, at=at)
         if done.returncode == 0 or done_if in done.stderr:
             return None
         return f"`{' '.join(words)}` fails: {done.stdout[-500:]} {done.stderr}"
@@ -255,8 +256,7 @@ def _change_compaction(deployment: Deployment, flags: tuple[str, ...]) -> None:
 
 def fill_history(deployment: Deployment, rng: random.Random) -> Iterator[None]:
     """The members compact by size for this round, and a writer overwrites three quotas."""
-    _change_compaction(deployment,
-                       ("--auto-compaction-mode=size", f"--quota-backend-bytes={SMALL_QUOTA}"))
+    _change_compaction(deployment, by_size(SMALL_QUOTA))
     left = 3 * SMALL_QUOTA // FILLER_BYTES
 
     def problem() -> str | None:

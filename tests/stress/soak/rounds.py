@@ -47,6 +47,8 @@ LONG_RUN_SECONDS = 600  # in the second half of such a run, one voter is never r
 
 
 class Rounds:
+    clients = CLIENTS
+
     def __init__(self, deployment: Deployment, seed: int) -> None:
         self.deployment, self._timeline, self._seed = deployment, deployment.timeline, seed
         self._round_begun = time.monotonic()
@@ -56,7 +58,7 @@ class Rounds:
                               V2Check(self._timeline), LeaseCheck(history, self._timeline),
                               AuditCheck(deployment))
         self._clients = [client(connection, deployment, self._checks, f"{seed} {number}")
-                         for number, (client, connection) in enumerate(CLIENTS)]
+                         for number, (client, connection) in enumerate(self.clients)]
         self._backups = BackupCheck(deployment, self._checks.v2, seed)
         self._availability = AvailabilityCheck(self._timeline)
         self.resources = ResourceCheck(deployment)
@@ -77,8 +79,9 @@ class Rounds:
                       ("user", "add", f"app:{PASSWORDS['app']}"),
                       ("user", "grant-role", "app", "app")):
             insist(deployment, *words, done_if="already exists")
-        deployment.machines[3].is_replica = True
-        deployment.put_in_service(deployment.machines[3])
+        if not deployment.is_heavy:
+            deployment.machines[3].is_replica = True
+            deployment.put_in_service(deployment.machines[3])
         await_recovery(deployment)
         for client in self._clients:
             repeat(functools.partial(client.step, rate), 0)
@@ -167,8 +170,12 @@ class Rounds:
                 return f"the history lacks revision {floor}"
             return self._checks.leases.overdue()
         await_no_problem("recovery", self._timeline, problem, CATCH_UP_SECONDS)
-        check_same_data(self.deployment)
+        self._compare_copies()
         self._checks.audit.verify()
-        self._backups.verify_archives()
         self.resources.verify()
         self.deployment.proxy.requests.clear()
+
+    def _compare_copies(self) -> None:
+        check_same_data(self.deployment)
+        self._backups.verify_gaps()
+        self._backups.verify_archive()

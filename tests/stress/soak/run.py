@@ -21,6 +21,7 @@ from pathlib import Path
 from stress.soak import switch
 from stress.soak.deployment import Deployment
 from stress.soak.faults import FAULTS
+from stress.soak.heavy import HEAVY_FAULTS, HeavyRounds
 from stress.soak.loads import LOADS
 from stress.soak.operations import OPERATIONS
 from stress.soak.plants import PLANTS
@@ -34,6 +35,7 @@ from support.namespaces import enter_namespaces
 from support.program import skip
 
 KINDS = [*FAULTS, *LOADS, "delay", *OPERATIONS, "availability", "tolerance"]
+HEAVY_KINDS = [*HEAVY_FAULTS, "availability"]
 SKIP_STATUS = 77
 TIMELINE_LINES = 60
 
@@ -61,13 +63,19 @@ def parse_arguments() -> argparse.Namespace:
         help="the quorate to test; without it, scripts/soak builds both programs")
     add("--ctl", required=True, type=program, help="the quoratectl to test; needed with --server")
     add("--old", type=program, help="an older server; the first rounds upgrade and roll back")
+    add("--heavy", action="store_true",
+        help="150 MB on the real disk under a saturating load, with one fault at a time")
+    add("--load", type=program, help="quorate-load, for --heavy; scripts/soak builds it")
     add("--rate", type=positive, default=1, help="multiplies the pace of the clients")
-    add("--without", nargs="+", default=[], choices=KINDS, metavar="KIND",
-        help="leaves out some of: " + ", ".join(KINDS))
+    add("--without", nargs="+", default=[], choices={*KINDS, *HEAVY_KINDS}, metavar="KIND",
+        help=f"leaves out some of: {', '.join(KINDS)}; with --heavy: {', '.join(HEAVY_KINDS)}")
     add("--keep", action="store_true", help="keeps the timeline and the logs of a run that passes")
     add("--plant", choices=PLANTS, metavar="BUG", help="runs without faults, and passes only if "
         "the right check finds this bug: " + ", ".join(PLANTS))
-    return parser.parse_args()
+    options = parser.parse_args()
+    if options.heavy and (options.old or options.plant or not options.load):
+        parser.error("--heavy needs --load, and takes neither --old nor --plant")
+    return options
 
 
 def isolate() -> None:
@@ -88,7 +96,8 @@ def isolate() -> None:
 def choose_kinds(options: argparse.Namespace) -> list[str]:
     if options.plant:
         return list(PLANTS[options.plant].kinds)
-    kinds = [kind for kind in KINDS if kind not in options.without]
+    kinds = [kind for kind in (HEAVY_KINDS if options.heavy else KINDS)
+             if kind not in options.without]
     for kind, is_possible, reason in (
             ("rollback", options.old, "upgrade and rollback, which need --old"),
             ("add_etcd", ETCD, "add_etcd, which needs an etcd in QUORATE_PEERS"),
@@ -142,13 +151,16 @@ def main() -> int:
     seed = [] if "--seed" in sys.argv else ["--seed", str(options.seed)]
     replay = shlex.join(["scripts/soak", *sys.argv[1:], *seed])
     print("seed", options.seed, flush=True)
-    directory = Path(tempfile.mkdtemp(prefix="quorate-soak-"))
+    parent = os.environ.get("TMPDIR", "/var/tmp" if options.heavy else None)  # /tmp may be in RAM
+    directory = Path(tempfile.mkdtemp(prefix="quorate-soak-", dir=parent))
     tempfile.tempdir = os.environ["TMPDIR"] = str(directory)
     learn_messages(directory)
     timeline, begun = Timeline(directory / "timeline"), time.monotonic()
     deployment = Deployment(directory, options.server, options.old, options.ctl,
-                            choose_kinds(options), timeline)
-    rounds = Rounds(deployment, options.seed)
+                            choose_kinds(options), timeline, options.seed, options.heavy)
+    timeline.note(f"CPUs: { {each.name: each.cpus for each in deployment.machines} }")
+    rounds = (HeavyRounds(deployment, options.seed, options.load) if options.heavy
+              else Rounds(deployment, options.seed))
     failure = await_failure(options, rounds)
     print(", ".join(f"{what}: {count}" for what, count in sorted(timeline.counts.items())))
     print(rounds.summary())

@@ -21,6 +21,10 @@ BUGS = {
         Fault("a read skips ReadIndex", "server/replica/core/reads.cc",
               "index_queue_.add(std::move(waiter));", "waiter(Status{});"),
         ("linearizability", "readyz")),
+    "direct_read_without_read_index": (
+        Fault("a read on a connection thread skips ReadIndex", "server/v3/direct/read_batch.cc",
+              "is_serializable = batch.is_serializable;", "is_serializable = true;"),
+        ("linearizability",)),
     "read_without_quorum": (
         _SIMULATED["a leader answers reads without asking whether it still leads"],
         ("linearizability", "readyz")),

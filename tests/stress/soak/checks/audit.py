@@ -6,6 +6,7 @@ the `stop` line instead. The check also rotates the logs."""
 import collections
 import json
 import os
+import re
 import time
 from dataclasses import dataclass
 from typing import BinaryIO, NamedTuple
@@ -18,6 +19,7 @@ from stress.soak.violation import Violation, await_no_problem
 LAST_SECONDS = 3  # the manual says milliseconds
 WAIT_SECONDS = 30
 ROTATION_BYTES = 200_000
+LINES_OF_LOAD = re.compile(rb'(?m)^.*"key":"0.*\n')  # of the heavy profile
 
 
 class Line(NamedTuple):
@@ -122,7 +124,7 @@ class AuditCheck:
             data = file.read()
             whole = data[:data.rfind(b"\n") + 1]
             file.seek(len(whole) - len(data), os.SEEK_CUR)
-            self._take(name, whole)
+            self._take(name, LINES_OF_LOAD.sub(b"", whole))
             if inode not in (None, number):  # the server has moved on to the next file
                 self._files.pop((name, number)).close()
             elif inode and file.tell() > ROTATION_BYTES:

@@ -18,8 +18,9 @@ import time
 from typing import NamedTuple
 
 from stress.soak.checks.history import Version, fingerprint
+from stress.soak.checks.recovery import HASH_SECONDS, RECOVERY_SECONDS, hash_of
 from stress.soak.checks.v2 import V2Check
-from stress.soak.clients.connections import TIMEOUT_SECONDS
+from stress.soak.clients.connections import TIMEOUT_SECONDS, Failed
 from stress.soak.deployment import BUCKET, PASSWORDS, SLOW_BACKUPS, Deployment, Json
 from stress.soak.machine import Life, Machine
 from stress.soak.violation import Violation, await_no_problem
@@ -57,6 +58,7 @@ class BackupCheck:
         self._target = deployment.directory / "restored"
         self._server = Server(deployment.server, deployment.directory, self._target.name)
         self._lock = threading.Lock()
+        self._hash: tuple[int, tuple[int | None, int]] | None = None  # of the last restore
         self._log_offsets: dict[Life, int] = {}  # at the last calm
 
     def verify_at_random_moment(self) -> None:
@@ -79,11 +81,35 @@ class BackupCheck:
                       *self._choice_of_history())
         self._verify_restore(promise, promised, moment)
 
-    def verify_archives(self) -> None:
+    def verify_gaps(self) -> None:
+        """For a calm."""
+        for machine in self._deployment.members():
+            self._verify_gaps(machine)
+
+    def verify_hash_of_archive(self) -> None:
+        """A restore has the members' hash. It is repeated if they have compacted meanwhile."""
+        def problem() -> str | None:
+            self._hash = None
+            self.verify_archive()
+            if self._hash is None:
+                return "nothing is archived"
+            revision, restored = self._hash
+            try:
+                hashes = {hash_of(self._deployment, each, revision)
+                          for each in self._deployment.members()}
+            except Failed as failure:
+                return str(failure)
+            if {compacted for compacted, _ in hashes} != {restored[0]}:
+                return f"the restore has {restored}, and the members have compacted: {hashes}"
+            if hashes != {restored}:
+                raise Violation("backups", f"the restore has the hash {restored}, not {hashes}")
+            return None
+        await_no_problem("backups", self._deployment.timeline, problem, RECOVERY_SECONDS)
+        self._deployment.timeline.count("restores with the members' hash")
+
+    def verify_archive(self) -> None:
         """For a calm. Restores the directory on the slow disk, or else any other."""
         members = self._deployment.members()
-        for machine in members:
-            self._verify_gaps(machine)
         machine = next((each for each in members if each.name == SLOW_BACKUPS), members[0])
         shown: Json = next((each for each in self._deployment.status()["members"]
                             if each["name"] == machine.name), {})
@@ -138,8 +164,11 @@ class BackupCheck:
                     login = call("Auth/Authenticate", {"name": "root",
                                                        "password": PASSWORDS["root"]})
                     call = functools.partial(call, metadata=[("token", login["token"])])
-                pairs = call("KV/Range", {"key": b"\0", "range_end": b"\0",
+                pairs = call("KV/Range", {**self._history.keys,
                                           "revision": restored.revision}).get("kvs", [])
+                hashed = call("Maintenance/HashKV", {"revision": restored.revision},
+                              timeout=HASH_SECONDS)
+                self._hash = restored.revision, (hashed.get("compact_revision"), hashed["hash"])
                 call("KV/Put", {"key": b"probe"})
             except grpc.RpcError as error:
                 return f"a server on the restore fails: {error.details()}"
@@ -175,7 +204,8 @@ class BackupCheck:
     def _restored_state(self) -> Restored:
         with contextlib.closing(sqlite3.connect(self._target / "member" / "table.db")) as backend:
             revision, = backend.execute("SELECT coalesce(max(main), 1) FROM revisions").fetchone()
-            rows = backend.execute("SELECT key, mod_revision, value FROM latest")
+            rows = backend.execute("SELECT key, mod_revision, value FROM latest WHERE key >= ?",
+                                   [self._history.keys["key"]])
             keys = {key.decode(): Version(changed, fingerprint(value or b""))
                     for key, changed, value in rows}
             rows = backend.execute("SELECT key, modified_index, value FROM v2")

@@ -28,7 +28,9 @@ class Version(NamedTuple):
 
 
 class History:
-    def __init__(self) -> None:
+    def __init__(self, first_key: bytes = b"\0") -> None:
+        self.keys = {"key": first_key, "range_end": b"\0"}  # the range that it covers
+        self._has_all_keys = first_key == b"\0"
         self.head = 1   # the newest revision that a watcher has got
         self.floor = 1  # the newest revision that any client has seen
         self.changes: dict[int, Changes] = {}
@@ -41,15 +43,24 @@ class History:
     def add(self, source: str, revision: int, changes: Changes) -> None:
         with self._lock:
             if revision <= self.head:
-                if changes != self.changes.get(revision, changes):
-                    raise Violation("watches", f"revision {revision} was {self.changes[revision]}, "
-                                    f"but {source} sends {changes}")
+                if changes != (known := self.changes.get(revision)) and not self.lacks(revision):
+                    raise Violation("watches", f"revision {revision} was {known}, but {source} "
+                                    f"sends {changes}")
                 return
             self.changes[revision], self.seen_at[revision] = changes, time.monotonic()
             for key, value in changes:
                 self._versions.setdefault(key, []).append(Version(revision, value))
             self.head = revision
             self.raise_floor(revision)
+
+    def lacks(self, revision: int) -> bool:
+        return any(revision in hole for hole in self._holes)
+
+    def may_follow(self, earlier: int, later: int) -> bool:
+        """Whether a watcher may get these two revisions in a row."""
+        if self._has_all_keys:
+            return later == earlier + 1
+        return later > earlier and self.changes.keys().isdisjoint(range(earlier + 1, later))
 
     def give_up_before(self, revision: int) -> None:
         with self._lock:

@@ -3,6 +3,7 @@
 import contextlib
 import re
 import time
+from collections.abc import Collection
 
 from stress.soak.checks.history import Version
 from stress.soak.checks.status import write_problem
@@ -15,6 +16,7 @@ RECOVERY_SECONDS = 180  # a member that has lost its disk and its address waits 
 STEP_SECONDS = 240  # a step of an operation may have to wait for the end of the other faults
 JOIN_SECONDS = 40
 BUCKET_AGE_MAX = 15
+HASH_SECONDS = 60
 JOINS = "joins under load"
 
 
@@ -44,8 +46,8 @@ def await_join(deployment: Deployment, machine: Machine) -> None:
     deployment.timeline.count(JOINS)
 
 
-def _problem(deployment: Deployment) -> str | None:
-    status = deployment.status()
+def _problem(deployment: Deployment, passing: Collection[str]) -> str | None:
+    status = deployment.status(passing)
     if status["health"] != "healthy" or status["alarms"]:
         return f"status says {status['health']}: {[each['problem'] for each in status['findings']]}"
     listed = sorted((member["name"], member["learner"]) for member in status["members"])
@@ -53,7 +55,7 @@ def _problem(deployment: Deployment) -> str | None:
         return f"the members, and whether they are learners, are {listed}"
     for member in status["members"]:
         age = ((member.get("backup") or {}).get("bucket") or {}).get("age_seconds")
-        if age is None or age > BUCKET_AGE_MAX:
+        if not deployment.is_heavy and (age is None or age > BUCKET_AGE_MAX):
             return f"{member['name']} reports the age {age} for the bucket"
     for machine in deployment.members():
         if problem := ready_problem(deployment, machine) or write_problem(deployment, machine):
@@ -61,11 +63,11 @@ def _problem(deployment: Deployment) -> str | None:
     return None
 
 
-def await_recovery(deployment: Deployment) -> None:
+def await_recovery(deployment: Deployment, passing: Collection[str] = ()) -> None:
     noted = set()
 
     def problem() -> str | None:
-        found = _problem(deployment)
+        found = _problem(deployment, passing)
         if found and (kind := re.sub(r"\d+", "", found)) not in noted:
             noted.add(kind)
             deployment.timeline.note(f"not healthy yet: {found:.300}")
@@ -75,22 +77,30 @@ def await_recovery(deployment: Deployment) -> None:
         machine.is_established = True
 
 
-def _compare_members(deployment: Deployment) -> str | None:
+def hash_of(deployment: Deployment, machine: Machine, revision: int) -> tuple[int | None, int]:
+    """With the revision of the last compaction, on which it depends."""
+    with contextlib.closing(Grpc(machine, deployment.pki, "root")) as connection:
+        connection.seconds = HASH_SECONDS
+        response = connection.call("Maintenance/HashKV", {"revision": revision})
+    return response.get("compact_revision"), response["hash"]
+
+
+def _compare_members(deployment: Deployment, with_hashes: bool) -> str | None:
     """Returns why the members cannot be compared right now."""
     history = deployment.history
     revision, hashes = history.head, {}
     for machine in deployment.endpoints():
         with contextlib.closing(Grpc(machine, deployment.pki, "root")) as connection:
             try:
-                pairs = connection.call("KV/Range", {"key": b"\0", "range_end": b"\0",
+                pairs = connection.call("KV/Range", {**history.keys,
                                                      "revision": revision}).get("kvs", [])
-                response = connection.call("Maintenance/HashKV", {"revision": revision})
+                if with_hashes:
+                    hashes[machine.name] = hash_of(deployment, machine, revision)
             except Failed as failure:
                 return str(failure)
         state = {pair["key"].decode(): Version.of(pair) for pair in pairs}
         if difference := history.difference(state, revision):
             raise Violation("hashes", f"on {machine.name}, {difference}")
-        hashes[machine.name] = response.get("compact_revision"), response["hash"]
     if len({compacted for compacted, _ in hashes.values()}) > 1:
         return f"the members have different compactions: {hashes}"
     if len(set(hashes.values())) > 1:
@@ -99,6 +109,6 @@ def _compare_members(deployment: Deployment) -> str | None:
     return None
 
 
-def check_same_data(deployment: Deployment) -> None:
-    await_no_problem("hashes", deployment.timeline, lambda: _compare_members(deployment),
-                     RECOVERY_SECONDS)
+def check_same_data(deployment: Deployment, with_hashes: bool = True) -> None:
+    await_no_problem("hashes", deployment.timeline,
+                     lambda: _compare_members(deployment, with_hashes), RECOVERY_SECONDS)

@@ -58,7 +58,7 @@ class RegisterCheck:
 
     def acknowledge(self, write: Write, revision: int) -> None:
         def check() -> None:
-            require(write.applied_at == revision or revision not in self._history.changes,
+            require(write.applied_at == revision or self._history.lacks(revision),
                     f"{write} was acknowledged at revision {revision}, but that revision is "
                     f"{self._history.changes.get(revision)}")
             self._count("writes")

@@ -13,6 +13,8 @@ GROWTH_MAX = {"MB of memory": 100, "descriptors": 60, "threads": 10, "files": 60
               "MB of files": 100}
 LATE_GROWTH_MAX = {"MB of memory": 30, "descriptors": 30, "threads": 4, "files": 20,
                    "MB of files": 50}
+# The heavy profile begins with an empty store. Its WAL keeps what a stopped member has missed.
+HEAVY_GROWTH_MAX = GROWTH_MAX | {"MB of memory": 600, "MB of files": 1500}
 
 Usage = dict[str, int]
 
@@ -37,12 +39,13 @@ class ResourceCheck:
         self._first: Usage = {}  # files outlive a process, so they count from the start of the run
 
     def verify(self) -> None:
+        limits = HEAVY_GROWTH_MAX if self._deployment.is_heavy else GROWTH_MAX
         for machine in self._deployment.members():
             assert machine.life
             samples = self._samples.setdefault(machine.life, [])
             samples.append(_usage(machine, machine.life))
             self._first = self._first or samples[0]
-            for what, growth in GROWTH_MAX.items():
+            for what, growth in limits.items():
                 first = (self._first if "files" in what else samples[0])[what]
                 if len(samples) > 1 and min(each[what] for each in samples[-2:]) > first + growth:
                     raise Violation("resources", f"{machine.name} has grown from {first} {what} to "

@@ -70,13 +70,15 @@ def stub(kind: Any, method: str) -> Any:
 
 
 class Grpc(Connection):
+    seconds = TIMEOUT_SECONDS  # for a call
+
     def _open(self) -> None:
         self._channel = open_channel([self.machine], self.machine.host, self._pki, self.user,
                                      [("grpc.enable_retries", 0)])
 
     def call(self, method: str, request: Json) -> Json:
         try:
-            response: Json = stub(self._channel.unary_unary, method)(request, TIMEOUT_SECONDS)
+            response: Json = stub(self._channel.unary_unary, method)(request, self.seconds)
             return response
         except grpc.RpcError as error:
             raise Failed(f"{self}: {error.details()}") from None

@@ -15,12 +15,13 @@ KEYS = [f"{PREFIX}{number}" for number in range(12)]
 _numbers = itertools.count()
 
 
-def unique_value(rng: random.Random) -> bytes:
-    size = rng.randrange(100_000) if rng.random() < 0.04 else rng.randrange(200)
+def unique_value(rng: random.Random, size: int = 0) -> bytes:
+    size = size or (rng.randrange(100_000) if rng.random() < 0.04 else rng.randrange(200))
     return f"{next(_numbers)}:{rng.randbytes(size // 2).hex()}".encode()
 
 
 class RegisterClient(Client):
+    value_bytes = 0  # random
     has_transactions = True
 
     def work(self, connection: Connection) -> None:
@@ -39,7 +40,7 @@ class RegisterClient(Client):
 
     def _write(self, connection: Connection, key: str, deleted: str | None = None,
                if_revision: int | None = None) -> None:
-        value = unique_value(self.rng)
+        value = unique_value(self.rng, self.value_bytes)
         write = Write(str(connection), key, fingerprint(value), deleted, if_revision,
                       self.checks.history.floor)
         self.checks.registers.request(write)
@@ -71,6 +72,10 @@ class RegisterClient(Client):
         if write.deleted and response["responses"][1]["response_delete_range"].get("deleted"):
             self.checks.audit.expect(connection, Line("delete", write.deleted, revision))
         return response.get("succeeded", False), revision
+
+
+class LargeRegisterClient(RegisterClient):
+    value_bytes = 100_000
 
 
 class PlainRegisterClient(RegisterClient):

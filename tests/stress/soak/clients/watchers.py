@@ -1,5 +1,5 @@
-"""Clients that watch all keys, and resume on another member every few seconds. Each revision has an
-event, so a watcher must get consecutive revisions."""
+"""Clients that watch all keys of the history, and resume on another member every few seconds. A
+watcher must skip no revision."""
 
 import base64
 import itertools
@@ -23,7 +23,7 @@ class Watcher(Client):
     def work(self, connection: Connection) -> None:
         deadline = time.monotonic() + STAY_SECONDS
         for revision, changes in self.revisions(connection):
-            if revision != self.revision + 1:
+            if not self.checks.history.may_follow(self.revision, revision):
                 raise Violation("watches", f"{connection} sends revision {revision} after "
                                 f"{self.revision}")
             self.checks.history.add(str(connection), revision, changes)
@@ -34,7 +34,7 @@ class Watcher(Client):
                 return
 
     def revisions(self, connection: Connection) -> Iterator[tuple[int, Changes]]:
-        request = {"key": b"\0", "range_end": b"\0", "start_revision": self.revision + 1}
+        request = self.checks.history.keys | {"start_revision": self.revision + 1}
         for response in connection.stream("Watch/Watch", {"create_request": request}):
             if compacted := response.get("compact_revision"):
                 self._skip_to(connection, compacted)

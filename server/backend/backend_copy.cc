@@ -113,10 +113,20 @@ bool BackendCopy::copy_slice(Database& source) {
     if (row->number() <= last_row_) throw corruption_in(source, "its rows are out of order");
     loader_->add(row->fields(), row->key(), row->value());
     last_row_ = row->number();
+    ++rows_;
     bytes += row->footprint();
   }
   if (std::exchange(has_dropped_, false) || bytes > 0) loader_->sync();
   return bytes < kSliceBytes && pages_.read_back(path(), kReadBytesPerSlice);
+}
+
+// Scattered deletions of this share rewrite most pages, and leave new gaps in them.
+bool BackendCopy::is_spoiled_by(const mvcc::RowSet& dropped) const {
+  const std::size_t many = rows_ / 16 + 1;
+  if (dropped.size() < many) return false;
+  mvcc::RowSet rows;
+  rows.add(dropped);
+  return rows.take_first(many).back() <= last_row_;
 }
 
 void BackendCopy::drop(std::span<const RowNumber> rows) {

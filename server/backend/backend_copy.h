@@ -9,6 +9,7 @@
 #include "server/backend/snapshot/row_loader.h"
 #include "server/backend/sqlite/kept_file.h"
 #include "server/backend/sqlite/sqlite.h"
+#include "server/mvcc/row_set.h"
 
 namespace quorate::backend {
 
@@ -44,6 +45,9 @@ class BackendCopy {
   // False once a compaction has deleted rows from the copy.
   [[nodiscard]] bool is_packed() const { return is_packed_; }
 
+  // True if deleting these rows from the copy would cost about as much as a new copy.
+  [[nodiscard]] bool is_spoiled_by(const mvcc::RowSet& dropped) const;
+
   // Copies or reads back the next few megabytes. Returns true if the copy now has all rows, and
   // little is left to read.
   [[nodiscard]] bool copy_slice(Database& source);
@@ -59,6 +63,7 @@ class BackendCopy {
   PageChecksums pages_;
   std::optional<RowLoader> loader_;  // from the first slice until finish()
   RowNumber last_row_;
+  std::size_t rows_ = 0;      // that were copied
   bool has_dropped_ = false;  // since the last slice
   bool is_packed_ = true;
 };

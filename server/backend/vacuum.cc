@@ -20,6 +20,8 @@ constexpr int kCopyBackoff = 10;
 constexpr int kCopyBackoffDoublingsMax = 4;
 // The pause between two attempts in the grace period. A batch may have to wait for it.
 constexpr std::chrono::milliseconds kObstaclePause{10};
+// A copy that has waited for a compaction makes up for this much of the writes in one step.
+constexpr std::size_t kOwedBytesPerStep = std::size_t{64} << 20;
 constexpr const char* kNoSpaceForCopy = "the disk has no space for a copy of the live data";
 constexpr const char* kScanRunning = "a snapshot or a verification is reading the file";
 
@@ -215,7 +217,9 @@ Result<Vacuum::Next> Vacuum::advance_copy() {
 // True if the copy has caught up. It runs twice as fast as the writes, so that it always does.
 bool Vacuum::copy_slices() {
   const Time begun = std::chrono::steady_clock::now();
-  std::size_t slices = 1 + 2 * std::exchange(written_bytes_, 0) / BackendCopy::kSliceBytes;
+  const std::size_t owed_bytes = std::min(written_bytes_, kOwedBytesPerStep);
+  written_bytes_ -= owed_bytes;
+  std::size_t slices = 1 + 2 * owed_bytes / BackendCopy::kSliceBytes;
   while (slices > 0 && !copy_->copy_slice(file_.writer().database())) --slices;
   copy_time_ += std::chrono::steady_clock::now() - begun;
   return slices > 0;
@@ -249,6 +253,12 @@ Vacuum::Next Vacuum::install_copy() {
              {"bytes", file_.writer().size().allocated_bytes},
              {"took", std::chrono::steady_clock::now() - copy_begun_}});
   return Next::step;
+}
+
+void Vacuum::note_compaction(const mvcc::RowSet& rows) {
+  if (!copy_ || trigger_ == Trigger::request || !copy_->is_spoiled_by(rows)) return;
+  copy_.reset();
+  end_repack();
 }
 
 void Vacuum::note_drop(std::span<const RowNumber> rows) try {

@@ -43,6 +43,7 @@ class Vacuum {
   // Adds a repack to the goal. It stays there for as long as it is worthwhile, also after an error.
   void begin_repack() { is_repacking_ = true; }
   [[nodiscard]] bool is_repacking() const { return is_repacking_; }
+  [[nodiscard]] bool is_copying() const { return copy_ != nullptr; }
   // What keeps preventing that repack. Empty if nothing does.
   [[nodiscard]] const std::string& repack_obstacle() const { return repack_obstacle_; }
   // Fails if the disk is full, or the backend is corrupt (Code::data_loss). A request yields `wait`
@@ -52,6 +53,9 @@ class Vacuum {
 
   // Call for each transaction of batches.
   void note_write(std::size_t bytes) { written_bytes_ += bytes; }
+  // Call before a compaction deletes these rows. An automatic copy that has many of them is given
+  // up: it would slow the compaction down, and then free little.
+  void note_compaction(const mvcc::RowSet& rows);
   // Call for the rows that a compaction has deleted.
   void note_drop(std::span<const RowNumber> rows);
   // Call if the disk is full, or before the backend's content is replaced.
@@ -89,7 +93,7 @@ class Vacuum {
   std::unique_ptr<BackendCopy> copy_;
   Time copy_begun_;
   Time::duration copy_time_{};     // spent in its slices
-  std::size_t written_bytes_ = 0;  // since its last slice
+  std::size_t written_bytes_ = 0;  // that its slices have yet to make up for
   int failed_copies_ = 0;          // in a row
   Time next_copy_;                 // the end of the backoff after a failed copy
 

@@ -39,7 +39,7 @@
 // 5. The vacuum (vacuum_state_). It runs in steps, so batches are committed in between.
 //
 //    OFF --VacuumPolicy, or defragment()--> STEPPING --done, or an error--> OFF
-//                                     an obstacle | ^ housekeeping
+//                    an obstacle, or a compaction | ^ housekeeping
 //                                                 v |
 //                                               WAITING
 #include "server/backend/writer_thread.h"
@@ -200,7 +200,9 @@ void WriterThread::post_queue() {
 void WriterThread::drop(mvcc::RowSet rows, WriteCallback done) {
   post([this, job = Deletion{std::move(rows), std::move(done)}]() mutable {
     vacuum_policy_.note_compaction(Clock::now());
+    vacuum_.note_compaction(job.rows);
     ++compactions_;
+    added_rows_ = 0;
     drop_slice(std::move(job));
   });
 }
@@ -366,6 +368,7 @@ void WriterThread::commit_queue() {
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < queued.batches.size(); ++i) {
     bytes += stored_bytes(queued.batches[i]);
+    added_rows_ += queued.batches[i].rows.size();
     part.batches.push_back(std::move(queued.batches[i]));
     part.callbacks.push_back(std::move(queued.callbacks[i]));
     if (bytes < bytes_max && i + 1 < queued.batches.size()) continue;
@@ -489,14 +492,21 @@ void WriterThread::retry_checkpoint() {
   }
 }
 
+// A compaction deletes twice as fast as the batches add rows. Otherwise a writer that is behind,
+// and so commits much between two slices, would never finish it.
 void WriterThread::drop_slice(Deletion job) {
-  // Delete in file order, so that each page is written once and not once for each row.
-  const std::vector<RowNumber> slice = job.rows.take_first(kRowsPerSlice);
   replica::BackendWritten state;
-  const bool is_done = retry_making_space([&] { state = writer().drop(slice); });
-  if (!is_done) return;
-  vacuum_.note_drop(slice);
-  vacuum_policy_.note_drop(state.size);
+  for (std::size_t slices = 1 + 2 * std::exchange(added_rows_, 0) / kRowsPerSlice;;) {
+    // Delete in file order, so that each page is written once and not once for each row.
+    const std::vector<RowNumber> slice = job.rows.take_first(kRowsPerSlice);
+    if (!retry_making_space([&] { state = writer().drop(slice); })) return;
+    vacuum_.note_drop(slice);
+    vacuum_policy_.note_drop(state.size);
+    if (--slices == 0 || job.rows.is_empty() || is_closing_) break;
+    retry([&] {
+      if (writer().wants_checkpoint()) checkpoint();
+    });
+  }
   if (job.rows.is_empty()) --compactions_;
   retry([&] {
     if (writer().wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
@@ -562,6 +572,11 @@ void WriterThread::vacuum_step() {
     }
   };
   if (is_closing_) return;
+  // A compaction goes first. It frees its space sooner, and the copy would take rows that it drops.
+  if (compactions_ > 0 && vacuum_.is_copying() && !defragment_begun_) {
+    vacuum_state_ = VacuumState::waiting;
+    return;
+  }
   if (!retry(step)) {
     next = is_closing_ ? Error{Code::unavailable, "the server is stopping"}
                        : Error{Code::data_loss, "the backend is corrupt"};

@@ -116,6 +116,7 @@ class WriterThread {
   VacuumState vacuum_state_ = VacuumState::off;
   std::optional<std::chrono::steady_clock::time_point> defragment_begun_;
   int compactions_ = 0;                             // under way
+  std::size_t added_rows_ = 0;                      // since a compaction's last slice
   std::chrono::steady_clock::time_point gaps_due_;  // when housekeeping may measure them again
   // The durations of the commits since the last checkpoint, and the ticks since the first of them.
   std::vector<std::chrono::nanoseconds> unsynced_commits_;

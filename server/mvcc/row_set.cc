@@ -19,6 +19,16 @@ void RowSet::add(RowNumber row) {
   word |= bit;
 }
 
+void RowSet::add(const RowSet& rows) {
+  for (const auto& [number, added] : rows.blocks_) {
+    Block& block = blocks_[number];
+    for (std::uint64_t i = 0; i < kWords; ++i) {
+      size_ += static_cast<std::size_t>(std::popcount(added[i] & ~block[i]));
+      block[i] |= added[i];
+    }
+  }
+}
+
 bool RowSet::remove(RowNumber row) {
   const auto number = static_cast<std::uint64_t>(row.value());
   const auto block = blocks_.find(number / (kWords * kWordBits));

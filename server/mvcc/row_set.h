@@ -22,6 +22,7 @@ class RowSet {
 
   // Requires: row is positive.
   void add(RowNumber row);
+  void add(const RowSet& rows);
   bool remove(RowNumber row);  // false: the row was not in the set
   [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] bool is_empty() const { return size_ == 0; }

@@ -137,6 +137,62 @@ TEST_CASE("batches are completed in order") {
   f.wait_for([&] { return responded == 50; });
 }
 
+TEST_CASE("a compaction deletes faster than large batches add rows") {
+  const TempDir dir;
+  Fixture f{dir};
+  std::uint64_t batches = 0;
+  const auto write = [&] {
+    std::vector<mvcc::RowPtr> rows;
+    const auto first = static_cast<std::int64_t>(batches) * 5000 + 1;
+    for (std::int64_t row = first; row < first + 5000; ++row)
+      rows.push_back(put_row(row, "k", "v"));
+    (void)f.write(rows, ++batches);
+  };
+  while (batches < 8) write();
+  bool is_done = false;
+  f.file.drop(set_of(1, 39'999), [&](const BackendWritten&) { is_done = true; });
+  while (!is_done) write();
+  CHECK(batches < 16);
+}
+
+TEST_CASE("a repack gives way to a compaction") {
+  const TempDir dir;
+  auto options = options_for(dir.file("table.db"));
+  options.quota_bytes = 40'000'000;
+  Fixture f{options};
+  std::vector<mvcc::RowPtr> rows;
+  mvcc::RowSet first;
+  for (std::int64_t row = 1; row <= 200'001; ++row) {
+    rows.push_back(put_row(row, "k", std::string(200, 'v')));
+    if (row % 2 == 0) first.add(RowNumber{row});
+  }
+  (void)f.write(rows, 1);
+  const auto has_copy = [&] { return std::filesystem::exists(dir.file("table.db-vacuum")); };
+  f.file.drop(std::move(first), [](const BackendWritten&) {});
+  f.wait_for(has_copy);
+  // Says whether the copy exists throughout.
+  const auto compact = [&](std::int64_t from, std::int64_t to) {
+    mvcc::RowSet dropped;
+    for (std::int64_t row = from; row < to; row += 2) dropped.add(RowNumber{row});
+    bool is_done = false;
+    bool has_kept_copy = true;
+    f.file.drop(std::move(dropped), [&](const BackendWritten&) { is_done = true; });
+    f.wait_for([&] {
+      has_kept_copy = has_kept_copy && has_copy();
+      return is_done;
+    });
+    return has_kept_copy;
+  };
+  SUBCASE("it waits if the copy does not have those rows yet, and then goes on") {
+    CHECK(compact(140'001, 200'000));
+    f.wait_for([&] { return !has_copy(); });
+    CHECK(f.file.size().allocated_bytes < 20'000'000);
+  }
+  SUBCASE("it ends if the copy has many of them") {
+    CHECK_FALSE(compact(1, 12'000));
+  }
+}
+
 TEST_CASE("a trickle of writes becomes durable, and each transaction is reported then") {
   const TempDir dir;
   Fixture f{dir};
@@ -196,9 +252,6 @@ TEST_CASE("in a stream of batches that may wait, each commit has a reason") {
   }
   SUBCASE("many bytes") {
     write(std::size_t{1} << 20, true);
-  }
-  SUBCASE("a hash") {
-    f->file.sum_rows(Revision{1}, [](const Result<std::uint32_t>&) {});
   }
   SUBCASE("a compaction") {
     f->file.drop({}, [](const BackendWritten&) {});

@@ -1,6 +1,7 @@
 #include "server/backend/backend.h"
 
 #include <algorithm>
+#include <atomic>
 #include <exception>
 #include <functional>
 #include <future>
@@ -62,7 +63,10 @@ struct Backend::State {
     }
   }
 
-  ~State() { writer.begin_closing(); }
+  ~State() {
+    is_closing = true;
+    writer.begin_closing();
+  }
 
   // Thread: the writer. Reads that arrive meanwhile wait in the readers' queues.
   void pause_readers(FunctionRef<void()> work) {
@@ -146,12 +150,14 @@ struct Backend::State {
   std::function<void(std::chrono::nanoseconds)> on_snapshot;
   std::function<void(const Corruption&)> on_corruption;
   bool has_failed_read = false;
+  std::atomic<bool> is_closing = false;
   MappedRows mapped;
   Residency residency;  // the main thread's
   WriterThread writer;
   std::vector<std::unique_ptr<Reader>> readers;  // their connections close before the writer's
-  Disposer disposer;  // snapshots close their connections before the writer's, too
-  Verifier verifier;  // likewise
+  Disposer disposer;                   // snapshots close their connections before the writer's, too
+  Verifier verifier;                   // likewise
+  std::optional<WorkerThread> summer;  // likewise
 };
 
 Backend::Backend(const Options& options, Executor& executor, Log log)
@@ -281,11 +287,19 @@ void Backend::locate(Revision main, Callback<void(Result<RowNumber>)> done) {
                           std::move(done));
 }
 
-void Backend::sum_rows(Revision at, RowsSummed done) {
-  state_->writer.post([&state = *state_, at, done = std::move(done)]() mutable {
-    BackendFile& file = state.writer.file();
-    auto sum =
-        state.guarded_read<std::uint32_t>(file, [&] { return file.writer().rows().sum_up_to(at); });
+// It may read millions of rows, so it keeps neither the writer nor a reader from their work.
+void Backend::sum_rows(Revision at, mvcc::RowSet without, RowsSummed done) {
+  State& state = *state_;
+  if (!state.summer) state.summer.emplace("sum");
+  state.summer->post([&state, at, without = std::move(without), done = std::move(done)]() mutable {
+    struct {
+      void forget_pages() {}  // each attempt has its own connection
+    } connection;
+    auto sum = state.guarded_read<std::uint32_t>(connection, [&] {
+      Database database{state.path, Database::Access::scan};
+      database.stop_when(state.is_closing);
+      return sum_up_to(database, at, without);
+    });
     state.executor.post([sum = std::move(sum), done = std::move(done)]() mutable { done(sum); });
   });
 }

@@ -89,7 +89,7 @@ class Backend final : public replica::BackendPort, public replica::MaintenancePo
                      std::size_t bytes_max) override;
   void scan(const replica::HistoryPart& part, RowsRead done) override;
   void locate(Revision main, Callback<void(Result<RowNumber>)> done) override;
-  void sum_rows(Revision at, RowsSummed done) override;
+  void sum_rows(Revision at, mvcc::RowSet without, RowsSummed done) override;
   void verify(Verified done) override;
 
   [[nodiscard]] std::unique_ptr<replica::SnapshotStream> open_snapshot() override;

@@ -136,10 +136,11 @@ class BackendPort {
   virtual void scan(const HistoryPart& part, RowsRead done) = 0;
   // Finds the backend's first row with this revision or a later one, or else one past its last row.
   virtual void locate(Revision main, Callback<void(Result<RowNumber>)> done) = 0;
-  // A hash of the rows up to this revision that needs no reading of them. It includes all batches
-  // that were given to write(). Code::unimplemented: there is none. Other errors may pass.
+  // A hash of the written rows up to this revision, except for those of `without`, which may be
+  // dropped already. It reads only the rows that it leaves out. Code::unimplemented: there is no
+  // such hash. Other errors may pass.
   using RowsSummed = Callback<void(Result<std::uint32_t>)>;
-  virtual void sum_rows(Revision /*at*/, RowsSummed done) {
+  virtual void sum_rows(Revision /*at*/, mvcc::RowSet /*without*/, RowsSummed done) {
     done(Error{Code::unimplemented, "the rows are not summed"});
   }
   // Reads the whole backend, and verifies that it is intact and complete. Yields its origin: the

@@ -43,6 +43,13 @@ class KeyChanges {
         at, [&](const Change& change) { return change.row() >= first_kept && visit(change); });
   }
 
+  // Calls visit(change) for the changes that a compaction at `compacted` drops.
+  template <class Visit>
+  void for_obsolete(Revision compacted, Visit&& visit) const {
+    if (!entry_.has_history()) return;
+    entry_.history()->for_oldest(entry_.history()->obsolete_at(compacted), visit);
+  }
+
  private:
   keytree::Entry entry_;
 };

@@ -37,8 +37,8 @@ class Peer {
   void send(raft::Message message);
   [[nodiscard]] LeaderClient& questions() { return questions_; }
   [[nodiscard]] Questions& notes() { return notes_; }
-  void ask_hash(replica::HashKind kind, Revision at, replica::KvHashed done) {
-    hasher_.ask(kind, at, std::move(done));
+  void ask_hash(const replica::HashQuery& query, replica::KvHashed done) {
+    hasher_.ask(query, std::move(done));
   }
   void probe(replica::Probed done) { hasher_.probe(std::move(done)); }
   void ask_times(Revision from, replica::TimesTold done) {

@@ -124,9 +124,8 @@ void Transport::ask_briefly(MemberId member, http::Request request,
       });
 }
 
-void Transport::ask_hash(MemberId member, replica::HashKind kind, Revision at,
-                         replica::KvHashed done) {
-  if (Peer* const peer = find(member)) peer->ask_hash(kind, at, std::move(done));
+void Transport::ask_hash(MemberId member, const replica::HashQuery& query, replica::KvHashed done) {
+  if (Peer* const peer = find(member)) peer->ask_hash(query, std::move(done));
 }
 
 void Transport::probe(MemberId member, replica::Probed done) {

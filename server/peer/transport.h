@@ -37,8 +37,7 @@ class Transport final : public replica::PeerPort, private Reports {
   void renew_lease(MemberId leader, LeaseId id, replica::LeaseRenewed done) override;
   void look_up_lease(MemberId leader, LeaseId id, replica::LeaseFound done) override;
   void promote_member(MemberId leader, MemberId id, replica::MembersChanged done) override;
-  void ask_hash(MemberId member, replica::HashKind kind, Revision at,
-                replica::KvHashed done) override;
+  void ask_hash(MemberId member, const replica::HashQuery& query, replica::KvHashed done) override;
   void probe(MemberId member, replica::Probed done) override;
   void ask_times(MemberId member, Revision from, replica::TimesTold done) override;
 

@@ -38,9 +38,12 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
       consensus_{core_, ports_, {apply_loop_, leases_, installer_}, std::move(restored), rng},
       proposer_{core_, {apply_loop_, flusher_, members_, quota_}},
       reads_{core_, ports_},
-      compaction_hashes_{store(), whole_history(), [this] { return is_backend_large(); }},
-      hasher_{store(), gate_, compaction_hashes_, whole_history(),
-              std::bind_front(&Replica::sum_rows, this)},
+      compaction_hashes_{
+          store(),
+          [this](HistoryConsumer& consumer) { return reads_.make_history_read({}, consumer); },
+          [this] { return is_backend_large(); }},
+      hasher_{core_, ports_, compaction_hashes_, flusher_,
+              std::bind_front(&Replica::when_written, this)},
       watches_{core_, reads_, ports_.tasks, rng_.fork()},
       flusher_{core_, ports_, reads_.pins(), compaction_hashes_, watches_},
       quota_{core_, flusher_},
@@ -63,10 +66,6 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
                   ports_,
                   {flusher_, leases_, members_, watches_, access_listeners_},
                   node().applied_index()} {}
-
-CompactionHashes::MakeRead Replica::whole_history() {
-  return [this](HistoryConsumer& consumer) { return reads_.make_history_read({}, consumer); };
-}
 
 // ---- Starting and stopping
 
@@ -157,6 +156,7 @@ void Replica::flush() {
   if (proposer_.has_due_batch()) proposer_.propose_batch();
   reads_.end_turn();
   publication_.end_turn();
+  hasher_.end_turn();
   history_check_.end_turn();
   watches_.end_turn();
   // Members and writers come before a watcher that lags.
@@ -194,10 +194,10 @@ void Replica::snapshot_reported(MemberId peer, bool arrived) {
   consensus_.step(raft::SnapshotReported{peer, arrived});
 }
 
-void Replica::hash_kv(HashKind kind, Revision at, KvHashed done) {
+void Replica::hash_kv(const HashQuery& query, KvHashed done) {
   thread_checker_.check();
   if (lifecycle_.is_stopped()) return done(stopped());
-  hasher_.find(kind, at, std::move(done));
+  hasher_.find(query, std::move(done));
 }
 
 void Replica::set_cluster_version(std::string_view version, CommandDone done) {
@@ -221,11 +221,6 @@ void Replica::when_compacted(Callback<void()> done) {
 void Replica::when_written(Callback<void()> done) {
   thread_checker_.check();
   installer_.when_written(std::move(done));
-}
-
-void Replica::sum_rows(Revision at, BackendPort::RowsSummed done) {
-  when_written(
-      [this, at, done = std::move(done)]() mutable { gate_.sum_rows(at, std::move(done)); });
 }
 
 void Replica::snapshot_failed(const Error& error) {

@@ -61,7 +61,7 @@ class Replica final {
   void unreachable(MemberId peer) { consensus_.step(raft::Unreachable{peer}); }
   void gone(MemberId peer);
   void snapshot_reported(MemberId peer, bool arrived);
-  void hash_kv(HashKind kind, Revision at, KvHashed done);
+  void hash_kv(const HashQuery& query, KvHashed done);
 
   // ---- The parts that take requests
   [[nodiscard]] Proposer& proposer() { return proposer_; }
@@ -110,8 +110,6 @@ class Replica final {
 
  private:
   void campaign_alone();
-  void sum_rows(Revision at, BackendPort::RowsSummed done);
-  [[nodiscard]] CompactionHashes::MakeRead whole_history();
 
   ThreadChecker thread_checker_;
   Config config_;

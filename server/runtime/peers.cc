@@ -128,9 +128,9 @@ void Peers::look_up_lease(LeaseId id, replica::LeaseFound done) {
   replica_->leases().look_up(id, std::move(done));
 }
 
-void Peers::hash_kv(replica::HashKind kind, Revision at, replica::KvHashed done) {
+void Peers::hash_kv(const replica::HashQuery& query, replica::KvHashed done) {
   if (replica_ == nullptr) return done(Error{Code::unavailable, "not started yet"});
-  replica_->hash_kv(kind, at, std::move(done));
+  replica_->hash_kv(query, std::move(done));
 }
 
 std::optional<replica::Position> Peers::position() const {

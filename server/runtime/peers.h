@@ -45,7 +45,7 @@ class Peers final : private replica::PeerListener {
   void renew_lease(LeaseId id, replica::LeaseRenewed done) override;
   void look_up_lease(LeaseId id, replica::LeaseFound done) override;
   void promote_member(MemberId id, replica::MembersChanged done) override;
-  void hash_kv(replica::HashKind kind, Revision at, replica::KvHashed done) override;
+  void hash_kv(const replica::HashQuery& query, replica::KvHashed done) override;
   [[nodiscard]] std::optional<replica::Position> position() const override;
   [[nodiscard]] replica::TimePage times(Revision from) const override;
   void removed() override { removed_(); }

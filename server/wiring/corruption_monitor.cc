@@ -159,15 +159,14 @@ void CorruptionMonitor::compare(Revision at) {
   const std::vector<MemberId> all = replica_->node().conf_state().voters;
   const auto arrived = [this, hashes, count = all.size()] { judge(*hashes, count); };
   ++hashes_pending_;
-  replica_->hash_kv(replica::HashKind::etcd, at,
-                    [this, hashes, arrived](const Result<replica::KvHash>& hash) {
-                      --hashes_pending_;
-                      if (hash) hashes->own = *hash;
-                      arrived();
-                    });
+  replica_->hash_kv({.at = at}, [this, hashes, arrived](const Result<replica::KvHash>& hash) {
+    --hashes_pending_;
+    if (hash) hashes->own = *hash;
+    arrived();
+  });
   for (const MemberId voter : all) {
     if (voter == replica_->config().id) continue;
-    peers_->ask_hash(voter, replica::HashKind::etcd, at,
+    peers_->ask_hash(voter, {.at = at},
                      [hashes, arrived, voter](const Result<replica::KvHash>& hash) {
                        if (hash) hashes->others.add(voter, *hash);
                        arrived();

@@ -132,8 +132,8 @@ struct ClusterMember::Parts final : replica::PeerListener {
   void promote_member(MemberId id, replica::MembersChanged done) override {
     leads() ? replica.members().promote(id, std::move(done)) : done(not_leader());
   }
-  void hash_kv(replica::HashKind kind, Revision at, replica::KvHashed done) override {
-    replica.hash_kv(kind, at, std::move(done));
+  void hash_kv(const replica::HashQuery& query, replica::KvHashed done) override {
+    replica.hash_kv(query, std::move(done));
   }
   std::optional<replica::Position> position() const override { return replica.position(); }
   void removed() override {}

@@ -58,7 +58,7 @@ struct Deaf final : replica::PeerListener, peer::Reports {
   void renew_lease(LeaseId, replica::LeaseRenewed) override {}
   void look_up_lease(LeaseId, replica::LeaseFound) override {}
   void promote_member(MemberId, replica::MembersChanged) override {}
-  void hash_kv(replica::HashKind, Revision, replica::KvHashed) override {}
+  void hash_kv(const replica::HashQuery&, replica::KvHashed) override {}
   void lost(MemberId) override {}
   void removed() override {}
 };
@@ -90,7 +90,7 @@ void ask_as_running_member(const std::string& url) {
   leader.renew(LeaseId{7}, count);
   leader.look_up(LeaseId{7}, count);
   leader.promote(MemberId{3}, count);
-  hasher.ask(replica::HashKind::etcd, Revision{8}, count);
+  hasher.ask({.at = Revision{8}}, count);
   hasher.probe(count);
   loop.run_until([&] { return awaited == 0; });
   // The prober reports nothing if the response is malformed, so the wait has a limit.

@@ -355,12 +355,11 @@ void ReplicaMember::halt(const std::string& message) {
   throw Failure{"no member halts: " + message};
 }
 
-void ReplicaMember::ask_hash(MemberId to, replica::HashKind kind, Revision at,
-                             replica::KvHashed done) {
+void ReplicaMember::ask_hash(MemberId to, const replica::HashQuery& query, replica::KvHashed done) {
   ask<replica::KvHash>(
       to,
-      [kind, at](ReplicaMember& other, replica::KvHashed response) {
-        other.replica().hash_kv(kind, at, std::move(response));
+      [query](ReplicaMember& other, replica::KvHashed response) {
+        other.replica().hash_kv(query, std::move(response));
       },
       std::move(done));
 }

@@ -109,7 +109,7 @@ class ReplicaMember final : public Member,
   void fetch(const raft::Fetch& wanted, Fetched done) override;
   void send(std::vector<raft::Message> messages) override;
   void renew_lease(MemberId leader, LeaseId id, replica::LeaseRenewed done) override;
-  void ask_hash(MemberId to, replica::HashKind kind, Revision at, replica::KvHashed done) override;
+  void ask_hash(MemberId to, const replica::HashQuery& query, replica::KvHashed done) override;
   void probe(MemberId member, replica::Probed done) override;
   void promote_member(MemberId leader, MemberId learner, replica::MembersChanged done) override;
   void later(Callback<void()> work) override;

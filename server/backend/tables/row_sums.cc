@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/function_ref.h"
 #include "server/backend/tables/row_select.h"
 #include "server/backend_port/row_checksum.h"
 
@@ -12,10 +13,47 @@ namespace {
 
 // A slice takes about a millisecond, or one or two reads of the disk.
 constexpr std::size_t kCheckedBytesPerSlice = 256 << 10;
-// Members ask each other for recent revisions.
-constexpr std::size_t kLaterRowsMax = 200'000;
+constexpr std::size_t kRowsPerList = 10'000;
+
+std::int64_t compute_checksum(Database& database, std::int64_t row) {
+  Statement read{database, select_rows("WHERE row = ?1").c_str()};
+  return read.bind(1, row).step() ? row_checksum(*checked_row_of(read)) : 0;
+}
+
+// Calls visit(first, last) for each run of consecutive rows. One statement for each run takes half
+// as long as one for each row. Requires: the numbers ascend.
+void for_runs(std::span<const RowNumber> rows, FunctionRef<void(RowNumber, RowNumber)> visit) {
+  for (std::size_t at = 0; at < rows.size();) {
+    const RowNumber first = rows[at];
+    RowNumber last = first;
+    while (++at < rows.size() && rows[at] == last.next()) last = rows[at];
+    visit(first, last);
+  }
+}
 
 }  // namespace
+
+Result<std::uint32_t> sum_up_to(Database& database, Revision at, const mvcc::RowSet& without) {
+  const Transaction moment{database};
+  std::optional<RowSum> sum = trusted_row_sum(database);
+  if (!sum) return Error{Code::unimplemented, "the row checksums have not been summed yet"};
+  const auto subtract = [&](Statement& row) {
+    sum->subtract(row.is_null(0) ? compute_checksum(database, row.column(1)) : row.column(0));
+  };
+  Statement newest{database, "SELECT checksum, row, main FROM revisions ORDER BY row DESC"};
+  while (newest.step() && newest.column(2) > at.value()) subtract(newest);
+  Statement run{database, "SELECT checksum, row FROM revisions WHERE row BETWEEN ?1 AND ?2"};
+  mvcc::RowSet rest;
+  rest.add(without);
+  while (!rest.is_empty()) {
+    for_runs(rest.take_first(kRowsPerList), [&](RowNumber first, RowNumber last) {
+      run.bind(1, first.value()).bind(2, last.value());
+      while (run.step()) subtract(run);
+      run.reset();
+    });
+  }
+  return sum->value();
+}
 
 RowSums::RowSums(Database& database)
     : database_{database},
@@ -51,7 +89,8 @@ void RowSums::drop(RowNumber first, RowNumber last) {
   while (checksums_.step()) {
     const std::int64_t row = checksums_.column(7);
     const bool must_compute = checksums_.is_null(8) && changed_.is_trusted;
-    const std::int64_t checksum = must_compute ? compute_checksum(row) : checksums_.column(8);
+    const std::int64_t checksum =
+        must_compute ? compute_checksum(database_, row) : checksums_.column(8);
     const std::int32_t head = head_checksum(checksums_);
     if (changed_.heads) changed_.heads->subtract(head);
     if (changed_.all) changed_.all->subtract(checksum);
@@ -64,19 +103,8 @@ void RowSums::drop(RowNumber first, RowNumber last) {
   drop_.bind(1, first.value()).bind(2, last.value()).run();
 }
 
-// Deletes each run of consecutive rows with one statement. Row by row would take twice as long.
 void RowSums::drop(std::span<const RowNumber> rows) {
-  for (std::size_t at = 0; at < rows.size();) {
-    const RowNumber first = rows[at];
-    RowNumber last = first;
-    while (++at < rows.size() && rows[at] == last.next()) last = rows[at];
-    drop(first, last);
-  }
-}
-
-std::int64_t RowSums::compute_checksum(std::int64_t row) {
-  Statement read{database_, select_rows("WHERE row = ?1").c_str()};
-  return read.bind(1, row).step() ? row_checksum(*checked_row_of(read)) : 0;
+  for_runs(rows, [this](RowNumber first, RowNumber last) { drop(first, last); });
 }
 
 void RowSums::commit(Transaction& transaction, Manifest& manifest) {
@@ -97,22 +125,6 @@ void RowSums::save(Transaction& transaction) {
 bool RowSums::knows_more_than(const Manifest& manifest) const {
   return committed_.is_trusted &&
          (committed_.all != manifest.rows || committed_.heads != manifest.heads);
-}
-
-Result<std::uint32_t> RowSums::sum_up_to(Revision at) {
-  if (!has_sum()) return Error{Code::unimplemented, "the row checksums have not been summed yet"};
-  const bool is_compacting =
-      database_.number(
-          "SELECT (SELECT value FROM meta WHERE key = 'scheduledCompactRev') > "
-          "coalesce((SELECT value FROM meta WHERE key = 'finishedCompactRev'), x'')") != 0;
-  if (is_compacting) return Error{Code::unavailable, "a compaction is in progress"};
-  RowSum sum = committed_.all.value();
-  Statement newest{database_, "SELECT main, checksum, row FROM revisions ORDER BY row DESC"};
-  for (std::size_t rows = 0; newest.step() && newest.column(0) > at.value(); ++rows) {
-    if (rows == kLaterRowsMax) return Error{Code::unavailable, "the revision is too old"};
-    sum.subtract(newest.is_null(1) ? compute_checksum(newest.column(2)) : newest.column(1));
-  }
-  return sum.value();
 }
 
 // ---- The check

@@ -19,8 +19,13 @@
 #include "server/backend/tables/row_checksum.h"
 #include "server/backend/tables/row_insert.h"
 #include "server/backend/tables/row_tally.h"
+#include "server/mvcc/row_set.h"
 
 namespace quorate::backend {
+
+// See BackendPort::sum_rows(). Others may write meanwhile. Failures throw SqliteError.
+[[nodiscard]] Result<std::uint32_t> sum_up_to(Database& database, Revision at,
+                                              const mvcc::RowSet& without);
 
 // Thread: the connection's thread. Failures throw SqliteError.
 class RowSums {
@@ -41,9 +46,6 @@ class RowSums {
   [[nodiscard]] bool has_sum() const { return committed_.is_trusted; }
   // True if a check has found sums that this manifest lacks.
   [[nodiscard]] bool knows_more_than(const Manifest& manifest) const;
-  // Of the rows up to this revision. Code::unimplemented: there is no sum. Code::unavailable: a
-  // compaction is under way, or the revision is too old.
-  [[nodiscard]] Result<std::uint32_t> sum_up_to(Revision at);
 
   // ---- The check
   enum class Fills : std::uint8_t { no, yes };
@@ -65,7 +67,6 @@ class RowSums {
     GapCheck gaps{};
   };
 
-  [[nodiscard]] std::int64_t compute_checksum(std::int64_t row);
   void save(Transaction& transaction);
   void end_check();
 

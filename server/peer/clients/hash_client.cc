@@ -35,15 +35,19 @@ Result<replica::KvHash> hash_of(const Result<http::Response>& response, Revision
 
 }  // namespace
 
-void HashClient::ask(replica::HashKind kind, Revision at, replica::KvHashed done) {
-  http::Request request{.target = kind == replica::HashKind::sum ? kSumPath : kHashPath};
+void HashClient::ask(const replica::HashQuery& query, replica::KvHashed done) {
+  http::Request request{.target = query.kind == replica::HashKind::sum ? kSumPath : kHashPath};
   request.headers.push_back({"Content-Type", "application/json"});
-  request.body = json::Object{}.add("revision", at.value()).text();
+  json::Object body;
+  body.add("revision", query.at.value());
+  if (query.compacted) body.add("compact_revision", query.compacted->value());
+  request.body = body.text();
   // The member may have to read all its history.
   const http::Fetch::Limits limits{.time = std::chrono::minutes{10}, .bytes = 64 * 1024};
-  questions_.ask(
-      std::move(request), limits,
-      [at, done = std::move(done)](const auto& response) mutable { done(hash_of(response, at)); });
+  questions_.ask(std::move(request), limits,
+                 [at = query.at, done = std::move(done)](const auto& response) mutable {
+                   done(hash_of(response, at));
+                 });
 }
 
 void HashClient::probe(replica::Probed done) {

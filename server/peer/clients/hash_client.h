@@ -14,7 +14,7 @@ class HashClient {
 
   // `done` gets an error if the member gives no usable hash. It is never called if the member has
   // no address.
-  void ask(replica::HashKind kind, Revision at, replica::KvHashed done);
+  void ask(const replica::HashQuery& query, replica::KvHashed done);
   void probe(replica::Probed done);
   void ask_times(Revision from, replica::TimesTold done);
 

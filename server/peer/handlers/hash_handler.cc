@@ -12,11 +12,15 @@ namespace quorate::peer {
 namespace {
 
 // Nothing if the body is malformed.
-std::optional<Revision> revision_of(const std::string& body) {
+std::optional<replica::HashQuery> query_of(replica::HashKind kind, const std::string& body) {
   const auto object = json::Value::parse(body);
   const auto revision = object["revision"].as<std::int64_t>();
   if (!object.is_object() || (object["revision"].exists() && !revision)) return {};
-  return Revision{revision.value_or(0)};
+  replica::HashQuery query{kind, Revision{revision.value_or(0)}};
+  if (const auto compacted = object["compact_revision"].as<std::int64_t>()) {
+    query.compacted = Revision{*compacted};
+  }
+  return query;
 }
 
 void respond_with_hash(net::Exchange& exchange, ClusterId cluster, const replica::KvHash& hash) {
@@ -43,21 +47,20 @@ class HashHandler final : public net::Responder {
     body_ += bytes;
   }
   void on_end() override {
-    const auto at = revision_of(body_);
-    if (!at) return response_text(*exchange_, 400, "error unmarshalling request");
+    const auto query = query_of(kind_, body_);
+    if (!query) return response_text(*exchange_, 400, "error unmarshalling request");
     exchange_->response_may_last();
     const Context& context = transport_.context();
-    context.listener.hash_kv(
-        kind_, *at,
-        [exchange = exchange_, cluster = context.me.cluster](const Result<replica::KvHash>& hash) {
-          if (!hash) {
-            // A corrupt member has no vote, so a starting member must not wait for it.
-            const Code code = hash.error().code;
-            const bool has_none = code == Code::unimplemented || code == Code::data_loss;
-            return response_text(*exchange, has_none ? 404 : 400, hash.error().message);
-          }
-          respond_with_hash(*exchange, cluster, *hash);
-        });
+    context.listener.hash_kv(*query, [exchange = exchange_, cluster = context.me.cluster](
+                                         const Result<replica::KvHash>& hash) {
+      if (!hash) {
+        // A corrupt member has no vote, so a starting member must not wait for it.
+        const Code code = hash.error().code;
+        const bool has_none = code == Code::unimplemented || code == Code::data_loss;
+        return response_text(*exchange, has_none ? 404 : 400, hash.error().message);
+      }
+      respond_with_hash(*exchange, cluster, *hash);
+    });
   }
   void on_cancelled() override {}
 

@@ -39,6 +39,17 @@ enum class HashKind : std::uint8_t {
   sum,
 };
 
+// Asks for the hash of the history up to `at`; 0 means the member's newest revision.
+struct HashQuery {
+  HashKind kind = HashKind::etcd;
+  Revision at{};
+  // The hash is that of a member whose last compaction was at this revision, and a member that has
+  // not reached `at` waits for it. So members that keep compacting have comparable hashes. Without
+  // this revision or `at`, a member takes its own last compaction, as etcd and releases before 0.8
+  // always do.
+  std::optional<Revision> compacted{};
+};
+
 // The hash of a member's history.
 struct KvHash {
   Revision at;         // the last revision hashed
@@ -85,10 +96,9 @@ class PeerPort {
   virtual void look_up_lease(MemberId /*leader*/, LeaseId /*id*/, LeaseFound /*done*/) {}
   // Also asks the leader, because only the leader knows a learner's progress.
   virtual void promote_member(MemberId /*leader*/, MemberId /*id*/, MembersChanged /*done*/) {}
-  // Asks a member for the hash of its history up to `at`; 0 means its newest revision. Calls back
-  // as above. The error `unimplemented` means that its version has no hash comparable to ours.
-  virtual void ask_hash(MemberId /*member*/, HashKind /*kind*/, Revision /*at*/,
-                        KvHashed /*done*/) {}
+  // Asks a member for the hash of its history. Calls back as above. The error `unimplemented` means
+  // that its version has no hash comparable to ours.
+  virtual void ask_hash(MemberId /*member*/, const HashQuery& /*query*/, KvHashed /*done*/) {}
   // Asks a member for its position. Calls back as above.
   virtual void probe(MemberId /*member*/, Probed /*done*/) {}
   // Asks a member when the revisions from `from` on were made. Calls back as above.
@@ -111,7 +121,7 @@ class PeerListener {
   virtual void renew_lease(LeaseId id, LeaseRenewed done) = 0;
   virtual void look_up_lease(LeaseId id, LeaseFound done) = 0;
   virtual void promote_member(MemberId id, MembersChanged done) = 0;
-  virtual void hash_kv(HashKind kind, Revision at, KvHashed done) = 0;
+  virtual void hash_kv(const HashQuery& query, KvHashed done) = 0;
   // Nothing until the member has started.
   [[nodiscard]] virtual std::optional<Position> position() const { return {}; }
   [[nodiscard]] virtual TimePage times(Revision /*from*/) const { return {}; }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <utility>
+#include <vector>
 
 #include "common/ensure.h"
 #include "server/replica/apply/conf_state_json.h"
@@ -324,12 +325,20 @@ void BackendFlusher::compacted(Revision at) {
   core_.state.counters().last_compaction =
       std::chrono::floor<std::chrono::seconds>(core_.clock.wall().time_since_epoch());
   core_.log.info("finished scheduled compaction", {{"compact-revision", at.value()}});
-  if (has_later_compaction()) return;
   // The waiters are called once the backend no longer holds the rows.
-  auto waiters = std::exchange(compaction_waiters_, {});
+  std::vector<Callback<void()>> waiters;
+  while (!compaction_waiters_.empty() && compaction_waiters_.begin()->first <= at) {
+    waiters.push_back(std::move(compaction_waiters_.extract(compaction_waiters_.begin()).mapped()));
+  }
+  if (waiters.empty() && has_later_compaction()) return;
   write([waiters = std::move(waiters)]() mutable {
     for (auto& waiter : waiters) waiter();
   });
+}
+
+// It waits for no later compaction, because under load one may always be running.
+void BackendFlusher::when_compacted(Callback<void()> done) {
+  compaction_waiters_.emplace(core_.state.store().compacted(), std::move(done));
 }
 
 }  // namespace quorate::replica

@@ -12,7 +12,6 @@
 #include <deque>
 #include <map>
 #include <optional>
-#include <vector>
 
 #include "server/replica/core/core.h"
 #include "server/replica/storage/compaction.h"
@@ -48,11 +47,12 @@ class BackendFlusher {
   // The compaction starts when the backend gets the batch that records it.
   void compact(Revision at, Revision before) { due_compaction_ = {at, before}; }
   void resume_compaction(Revision at);
+  [[nodiscard]] const Compaction& compaction() const { return compaction_; }
   [[nodiscard]] bool is_compacting() const {
     return compaction_.is_running() || has_later_compaction();
   }
   // Calls back when everything compacted so far is gone from the backend.
-  void when_compacted(Callback<void()> done) { compaction_waiters_.push_back(std::move(done)); }
+  void when_compacted(Callback<void()> done);
 
   [[nodiscard]] BackendSize size() const { return size_; }
   void set_size(BackendSize size) { size_ = size; }
@@ -111,7 +111,7 @@ class BackendFlusher {
   LogPort& wal_;
   BackendPort& backend_;
   Compaction compaction_;
-  std::vector<Callback<void()>> compaction_waiters_;
+  std::multimap<Revision, Callback<void()>> compaction_waiters_;
   std::optional<DueCompaction> due_compaction_;  // in the current batch
   std::deque<HeldBatch> held_;
   std::size_t held_compactions_ = 0;

@@ -2,9 +2,9 @@
 // compares the members' hashes with its own, and raises a CORRUPT alarm if they differ.
 //
 // As in etcd, the check uses the hashes that each member computes before it compacts. A large
-// backend has no such hash, so the members compare their sums after the compaction. If those
-// differ, or with --corrupt-check-time, the check compares the whole history, which every member
-// must then read.
+// backend has no such hash, and a member skips compactions if they follow each other closely. Then
+// the members compare their sums. If those differ, or with --corrupt-check-time, the check compares
+// the whole history, which every member must then read.
 #pragma once
 
 #include <cstdint>
@@ -31,16 +31,16 @@ class CorruptionChecker {
   struct Round {
     RequestId id;
     HashKind kind;
-    KvHash own;
     std::uint64_t deadline_tick = 0;
     std::size_t responses_pending = 0;
+    std::optional<KvHash> own{};
     HashTally tally{};
   };
 
   void check_whole_history(HashKind kind);
-  void hashed(HashKind kind, const Result<KvHash>& own);
-  void begin(HashKind kind, const KvHash& own);
-  void responded(RequestId round, MemberId from, const Result<KvHash>& theirs);
+  // Asks the other members. Returns the callback for the leader's own hash.
+  [[nodiscard]] KvHashed begin(const HashQuery& query);
+  void responded(RequestId round, MemberId from, const Result<KvHash>& hash);
   void finish();
   void raise_alarm(MemberId member);
 
@@ -54,7 +54,8 @@ class CorruptionChecker {
   Revision compared_;    // the revision of the last finished round
   Revision summed_{-1};  // the last compaction after which the check has produced a result
   std::size_t differing_sums_ = 0;  // how many members must send a hash to explain the last sums
-  bool is_hashing_ = false;         // the leader's own hash is not ready
+  bool was_incomplete_ = false;     // the last round had no comparable hash of some member
+  int postponed_ = 0;               // periods since the last sums were due
 };
 
 }  // namespace quorate::replica

@@ -136,7 +136,12 @@ std::vector<std::string> HistoryCheck::names_at(Step step) const {
 // ---- The steps with one voter
 
 void HistoryCheck::advance(MemberId id, Voter& voter) {
-  if (voter.step == Step::catching_up) return hash(id, voter);
+  const bool has_position = voter.step == Step::queued || voter.step == Step::hashing;
+  if (has_position && is_contradicted_by(voter)) {
+    voter.attempt = {};
+    return enter(voter, Step::different);
+  }
+  if (voter.step == Step::queued) return hash(id, voter);
   if (voter.step >= Step::same || core_.ticks.now() < voter.due_tick) return;
   voter.step == Step::pausing ? probe(id, voter) : retry(voter);
 }
@@ -165,37 +170,40 @@ bool HistoryCheck::has_moved(MemberId id) const {
 void HistoryCheck::probed(Voter& voter, const Result<std::optional<Position>>& position) {
   if (!position) return retry(voter);
   voter.position = *position;
-  if (!voter.position) return enter(voter, Step::catching_up);
+  if (!voter.position) return enter(voter, Step::queued);
   if (voter.position->applied < at_start_.applied) {
     voter.has_failed = core_.ticks.now() > start_tick_ + core_.config.request_timeout_ticks;
     return enter(voter, Step::pausing, 1);
   }
-  enter(voter, can_follow(at_start_, *voter.position) ? Step::catching_up : Step::different);
+  enter(voter, can_follow(at_start_, *voter.position) ? Step::queued : Step::different);
+}
+
+bool HistoryCheck::is_contradicted_by(const Voter& voter) const {
+  const Position own = core_.consensus.position();
+  const Position theirs = voter.position.value_or(own);
+  return own.applied >= theirs.applied && !can_follow(theirs, own);
 }
 
 void HistoryCheck::hash(MemberId id, Voter& voter) {
-  const Position own = core_.consensus.position();
-  const Position theirs = voter.position.value_or(own);
-  if (own.applied < theirs.applied) return;
-  if (!can_follow(theirs, own)) return enter(voter, Step::different);
   if (const Tally now = tally(); now.same + now.hashing >= now.majority()) return;
   enter(voter, Step::hashing, core_.config.hash_timeout_ticks());
   voter.first_hash.reset();
   if (!voter.position) voter.may_sum = false;
+  voter.kind = voter.may_sum ? hasher_.quickest() : HashKind::etcd;
   // At the revision of a compaction, a member may return the hash that it kept from before that
   // compaction. So ask for the newest revision instead.
-  const Revision at = theirs.revision == own.compacted ? Revision{} : theirs.revision;
+  const Position theirs = voter.position.value_or(core_.consensus.position());
+  HashQuery query{voter.kind, theirs.revision == theirs.compacted ? Revision{} : theirs.revision};
+  if (voter.position) query.compacted = theirs.compacted;
   const auto take = [this, id, attempt = voter.attempt](const Result<KvHash>& hash) {
     if (Voter* const asked = find(id, attempt)) hashed(*asked, hash);
   };
-  voter.kind = voter.may_sum ? hasher_.quickest() : HashKind::etcd;
-  peers_.ask_hash(id, voter.kind, at,
-                  [this, id, attempt = voter.attempt, take](const Result<KvHash>& hash) {
-                    Voter* const asked = find(id, attempt);
-                    if (asked != nullptr && hash) asked->origin = hash->origin;
-                    take(hash);
-                  });
-  hasher_.find(voter.kind, at, [this, take](const Result<KvHash>& hash) {
+  peers_.ask_hash(id, query, [this, id, attempt = voter.attempt, take](const Result<KvHash>& hash) {
+    Voter* const asked = find(id, attempt);
+    if (asked != nullptr && hash) asked->origin = hash->origin;
+    take(hash);
+  });
+  hasher_.find(query, [this, take](const Result<KvHash>& hash) {
     if (hash || hash.error().code != Code::data_loss || !passed_) return take(hash);
     core_.lifecycle.halt(
         "this member cannot check its history: " + hash.error().message +

@@ -4,7 +4,8 @@
 //
 // With each voter, the check has two steps:
 //   1. Compare positions. A member that has applied more cannot have an older revision.
-//   2. Compare the hashes of the history, up to the voter's revision.
+//   2. Compare the hashes of the history as it was at the voter's position. This step does not
+//      wait for the first, because the voter may soon compact that position.
 //
 // The member serves when a majority of the voters has its history, and halts when no majority can.
 // With a large backend, step 2 compares sums first. Only if those differ or are missing do both
@@ -33,9 +34,9 @@ class HistoryCheck {
 
  private:
   enum class Step : std::uint8_t {
-    pausing,      // until `due_tick`
-    probing,      // waits for its position
-    catching_up,  // waits until this member has reached that position
+    pausing,  // until `due_tick`
+    probing,  // waits for its position
+    queued,   // waits until a majority needs its hash
     hashing,
     // The results.
     same,
@@ -73,6 +74,7 @@ class HistoryCheck {
   void probe(MemberId id, Voter& voter);
   void probed(Voter& voter, const Result<std::optional<Position>>& position);
   [[nodiscard]] bool has_moved(MemberId id) const;
+  [[nodiscard]] bool is_contradicted_by(const Voter& voter) const;
   void hash(MemberId id, Voter& voter);
   void hashed(Voter& voter, const Result<KvHash>& kv_hash);
   void enter(Voter& voter, Step step, std::uint64_t ticks = 0) const;

@@ -84,8 +84,9 @@ void BackendGate::locate(Revision main, Callback<void(Result<RowNumber>)> done) 
        [&](Callback<void(Result<RowNumber>)> ended) { backend_.locate(main, std::move(ended)); });
 }
 
-void BackendGate::sum_rows(Revision at, RowsSummed done) {
-  pass(std::move(done), [&](RowsSummed ended) { backend_.sum_rows(at, std::move(ended)); });
+void BackendGate::sum_rows(Revision at, mvcc::RowSet without, RowsSummed done) {
+  pass(std::move(done),
+       [&](RowsSummed ended) { backend_.sum_rows(at, std::move(without), std::move(ended)); });
 }
 
 void BackendGate::verify(Verified done) {

@@ -27,7 +27,7 @@ class BackendGate final : public BackendPort {
                      std::size_t bytes_max) override;
   void scan(const HistoryPart& part, RowsRead done) override;
   void locate(Revision main, Callback<void(Result<RowNumber>)> done) override;
-  void sum_rows(Revision at, RowsSummed done) override;
+  void sum_rows(Revision at, mvcc::RowSet without, RowsSummed done) override;
   void verify(Verified done) override;
 
  private:

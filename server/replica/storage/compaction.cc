@@ -75,7 +75,10 @@ void Compaction::walk() {
     tasks_.later([this] { walk(); });
     return;
   }
-  drop_(std::exchange(dropped_, {}), [this, walked] {
+  mvcc::RowSet rows;
+  rows.add(dropped_);
+  drop_(std::move(rows), [this, walked] {
+    dropped_ = {};
     counters_.backend_compactions.add(clock_.now() - walked);
     counters_.compactions.add(clock_.now() - begun_);
     finished_(current_->at);

@@ -42,6 +42,12 @@ class Compaction {
   void resume(Revision at);
   [[nodiscard]] bool is_running() const { return current_.has_value(); }
   [[nodiscard]] bool has_next() const { return next_.has_value(); }
+  // The revision of the running compaction.
+  [[nodiscard]] std::optional<Revision> running() const {
+    return current_ ? std::optional{current_->at} : std::nullopt;
+  }
+  // The rows that it has taken out of the index. The backend may still have them.
+  [[nodiscard]] const mvcc::RowSet& dropped() const { return dropped_; }
 
  private:
   struct Task {

@@ -49,7 +49,9 @@ class ArchiveGate final : public replica::BackendPort {
   void locate(Revision main, Callback<void(Result<RowNumber>)> done) override {
     backend_.locate(main, std::move(done));
   }
-  void sum_rows(Revision at, RowsSummed done) override { backend_.sum_rows(at, std::move(done)); }
+  void sum_rows(Revision at, mvcc::RowSet without, RowsSummed done) override {
+    backend_.sum_rows(at, std::move(without), std::move(done));
+  }
   void verify(Verified done) override { backend_.verify(std::move(done)); }
 
  private:

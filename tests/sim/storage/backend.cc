@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "server/backend_port/row_checksum.h"
 #include "tests/sim/failure.h"
 
 namespace quorate::sim {
@@ -120,14 +119,9 @@ void Backend::locate(Revision main, Callback<void(Result<RowNumber>)> done) {
   begin_read<RowNumber>([this, main] { return storage_->locate(main); }, std::move(done));
 }
 
-// The sum ignores whether a compaction is under way, so members often have different ones.
-void Backend::sum_rows(Revision at, RowsSummed done) {
-  const auto sum = [this, at] {
-    std::uint32_t all = 0;
-    for (const auto& [number, row] : image().rows) {
-      if (row->mod_revision() <= at) all += static_cast<std::uint32_t>(row_checksum(*row));
-    }
-    return all;
+void Backend::sum_rows(Revision at, mvcc::RowSet without, RowsSummed done) {
+  const auto sum = [this, at, left_out = without.take_first(without.size())] {
+    return image().sum(at, left_out);
   };
   begin_read<std::uint32_t>(sum, std::move(done));
 }

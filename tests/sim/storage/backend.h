@@ -47,7 +47,7 @@ class Backend final : public replica::BackendPort, public replica::SnapshotPort 
                      std::size_t bytes_max) override;
   void scan(const replica::HistoryPart& part, RowsRead done) override;
   void locate(Revision main, Callback<void(Result<RowNumber>)> done) override;
-  void sum_rows(Revision at, RowsSummed done) override;
+  void sum_rows(Revision at, mvcc::RowSet without, RowsSummed done) override;
 
  private:
   struct Write {

@@ -1,11 +1,17 @@
 """Members with large backends compare the sums of their rows, and do not read their history."""
 
+import contextlib
+import itertools
+import threading
+
 from support.cases.member_case import MemberCase, main
 from support.cluster import leader_of, start_all
+from support.encoding import key_value
 from support.member import MEGABYTE
-from support.waiting import wait_for
+from support.waiting import Wrong, wait_for
 
 PASSED = "initial corruption checking passed; no corruption"
+SMALL_KEYS = 100_000
 
 
 def compact(member):
@@ -18,6 +24,29 @@ def alarms(member):
     return member.ask("maintenance/alarm", {"action": "GET"}).get("alarms", [])
 
 
+def update(member, first):
+    puts = [{"request_put": key_value(f"small/{number % SMALL_KEYS}", "v" * 700)}
+            for number in range(first, first + 1000)]
+    return int(member.ask("kv/txn", {"success": puts})["header"]["revision"])
+
+
+@contextlib.contextmanager
+def always_compacting(member):
+    """The next compaction is asked for before the last one can end."""
+    def compact_on():
+        client = member.another_connection()
+        with contextlib.suppress(Wrong):  # the CORRUPT alarm refuses writes
+            for first in itertools.takewhile(lambda _: not ended.is_set(), itertools.count(0, 997)):
+                client.ask("kv/compaction", {"revision": update(client, first) - 1})
+    ended, thread = threading.Event(), threading.Thread(target=compact_on)
+    thread.start()
+    try:
+        yield thread
+    finally:
+        ended.set()
+        thread.join()
+
+
 class LargeHistory(MemberCase):
     def restart(self, member):
         """Returns what the member has compared with the others."""
@@ -25,6 +54,33 @@ class LargeHistory(MemberCase):
         member.start()
         member.await_line(PASSED, before + 1)
         return member.lines(PASSED)[-1]["compared"]
+
+    def give_other_colour(self, member):
+        member.stop()
+        member.sqlite("UPDATE revisions SET value = 'red', checksum = NULL "
+                      "WHERE CAST(key AS TEXT) = 'colour'; DELETE FROM row_sum")
+
+    def test_both_checks_have_a_result_while_one_compaction_follows_another(self):
+        members = self.cluster("abc", "--unsafe-no-fsync", "--max-txn-ops=1000",
+                               "--experimental-compact-hash-check-time=200ms")
+        leader = leader_of(members)
+        member = next(each for each in members if each is not leader)
+        member_id = str(member.id())
+        leader.put("colour", "green")
+        for first in range(0, SMALL_KEYS, 1000):
+            update(leader, first)
+        with always_compacting(leader) as compacting:
+            member.await_line("finished scheduled compaction")
+            member.kill()
+            self.assertEqual(self.restart(member), "sums")
+
+            self.give_other_colour(member)
+            self.assertIn("differs from that of", self.refusal(member))
+
+            self.assertTrue(compacting.is_alive())
+            member.spawn("--experimental-initial-corrupt-check=false")
+            wait_for("an alarm", lambda: alarms(leader))
+        self.assertEqual(alarms(leader), [{"memberID": member_id, "alarm": "CORRUPT"}])
 
     def test_equal_sums_are_enough_and_different_sums_lead_to_the_hash_of_the_history(self):
         members = self.cluster("abc", "--unsafe-no-fsync",
@@ -51,9 +107,7 @@ class LargeHistory(MemberCase):
         leader.put("meanwhile", "written")
         self.assertEqual(self.restart(member), "sums")
 
-        member.stop()
-        member.sqlite("UPDATE revisions SET value = 'red', checksum = NULL "
-                      "WHERE CAST(key AS TEXT) = 'colour'; DELETE FROM row_sum")
+        self.give_other_colour(member)
         others = [each for each in members if each is not member]
         for each in others:  # they forget that somebody has asked for a hash
             each.stop()

@@ -226,7 +226,7 @@ TEST_CASE_FIXTURE(FilledBackend, "a stale sum is replaced and reported, and is n
   edit(std::string{kNeverHadManifest} + "DELETE FROM revisions WHERE row = 3");
   CHECK(verify().outcome == Outcome::intact);
   CHECK_NOTHROW(send_snapshot());
-  CHECK_FALSE(BackendWriter{options_for(path)}.rows().sum_up_to(Revision{11}).has_value());
+  CHECK_FALSE(BackendWriter{options_for(path)}.rows().has_sum());
   CHECK(run_member());
   CHECK(verify().outcome == Outcome::intact);
   edit("DELETE FROM revisions WHERE row = 1");

@@ -53,8 +53,12 @@ struct SummedBackend {
     }
     return sum.value();
   }
-  [[nodiscard]] Result<std::uint32_t> sum(Revision at = kAnyRevision) {
-    return writer->rows().sum_up_to(at);
+  // As in a member, a batch comes first.
+  [[nodiscard]] Result<std::uint32_t> sum(Revision at = kAnyRevision,
+                                          const mvcc::RowSet& without = {}) {
+    (void)writer->write({batch_of({}, static_cast<std::uint64_t>(last))});
+    Database reader{path, Database::Access::scan};
+    return sum_up_to(reader, at, without);
   }
 
   TempDir dir;
@@ -106,7 +110,7 @@ TEST_CASE("the sum follows writes, compactions and restarts while older rows get
   CHECK(compared > 100);
 }
 
-TEST_CASE("a backend has no sum while a row lacks its checksum, or a compaction is unfinished") {
+TEST_CASE("a backend has no sum while a row lacks its checksum") {
   SummedBackend summed;
   summed.put(10);
   summed.edit(  // as a release before 0.2 writes
@@ -117,12 +121,19 @@ TEST_CASE("a backend has no sum while a row lacks its checksum, or a compaction 
   CHECK(summed.sum().error().code == Code::unimplemented);
   summed.check_all();
   CHECK(summed.sum().has_value());
-  summed.edit("INSERT INTO meta VALUES ('scheduledCompactRev', x'02')");
-  summed.check_all();
-  CHECK(summed.sum().error().code == Code::unavailable);
-  summed.edit("INSERT INTO meta VALUES ('finishedCompactRev', x'02')");
-  summed.check_all();
-  CHECK(summed.sum().has_value());
+}
+
+TEST_CASE("the sum without a compaction's rows is the same however many of them are deleted") {
+  SummedBackend summed;
+  for (int i = 0; i < 30; ++i) summed.put(100);
+  mvcc::RowSet without;
+  for (const std::int64_t row : {2, 3, 4, 9, 11, 12}) without.add(RowNumber{row});
+  const std::uint32_t before = summed.sum(Revision{20}, without).value();
+  for (const auto& [first, end] : {std::pair{2, 4}, {4, 5}, {9, 10}, {11, 13}}) {
+    summed.drop(first, end);
+    CHECK(summed.sum(Revision{20}, without).value() == before);
+  }
+  CHECK(before == summed.expected(Revision{20}));
 }
 
 TEST_CASE("a change of any column fails the check, a read and a snapshot") {

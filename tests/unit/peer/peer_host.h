@@ -79,7 +79,7 @@ class PeerHost final : public replica::PeerListener {
     if (member == nullptr) return done(Error{Code::not_found, "etcdserver: member not found"});
     done(Error{Code::failed_precondition, "etcdserver: can only promote a learner member"});
   }
-  void hash_kv(replica::HashKind, Revision, replica::KvHashed done) override {
+  void hash_kv(const replica::HashQuery&, replica::KvHashed done) override {
     done(replica::KvHash{});
   }
   void removed() override { was_removed = true; }

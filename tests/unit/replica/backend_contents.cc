@@ -1,6 +1,7 @@
 #include "tests/unit/replica/backend_contents.h"
 
 #include "common/ensure.h"
+#include "server/backend_port/row_checksum.h"
 
 namespace quorate::replica::testing {
 namespace {
@@ -58,6 +59,15 @@ RowNumber BackendContents::first_row_of(Revision main) const {
     if (row->mod_revision() >= main) return number;
   }
   return last_row().next();
+}
+
+std::uint32_t BackendContents::sum(Revision at, std::span<const RowNumber> without) const {
+  std::uint32_t all = 0;
+  for (const auto& [number, row] : rows) {
+    if (row->mod_revision() > at || std::ranges::binary_search(without, number)) continue;
+    all += static_cast<std::uint32_t>(row_checksum(*row));
+  }
+  return all;
 }
 
 RowNumber BackendContents::last_row() const {

@@ -26,6 +26,7 @@ struct BackendContents {
   [[nodiscard]] std::vector<mvcc::RowPtr> part_of(const HistoryPart& part) const;
   [[nodiscard]] RowNumber first_row_of(Revision main) const;
   [[nodiscard]] RowNumber last_row() const;
+  [[nodiscard]] std::uint32_t sum(Revision at, std::span<const RowNumber> without) const;
   [[nodiscard]] Restored state() const;  // valid as long as this object
   // A copy as another member would hold it: the rows count from 1, without gaps.
   [[nodiscard]] BackendContents renumbered() const;

@@ -150,6 +150,21 @@ TEST_CASE("compactions that arrive during a walk are merged, and all their calle
   CHECK(member.backend.rows.size() == 7);
 }
 
+TEST_CASE("the caller of a compaction does not wait for a later one") {
+  HandMember member;
+  member.run();
+  put_versions(member, "k", 20);
+  (void)member.compact(5);
+  member.run_without_backend();
+  bool is_told = false;
+  member.replica->when_compacted([&] { is_told = true; });
+  (void)member.compact(15);
+  const ReadPin slow_read = member.replica->reads().pins().take();
+  member.run();
+  CHECK(member.replica->is_compacting());
+  CHECK(is_told);
+}
+
 TEST_CASE("a compaction that a crash cut off goes on after the start") {
   HandMember member;
   member.run();

@@ -51,7 +51,10 @@ class HandBackend final : public BackendPort, public SnapshotPort, public Backen
       found[i] = BackendContents::read({numbers[i]}).front();
     }
   }
-  // scan() and locate() complete at once.
+  // These three complete at once.
+  void sum_rows(Revision at, mvcc::RowSet without, RowsSummed done) override {
+    done(sum(at, without.take_first(without.size())));
+  }
   void scan(const HistoryPart& part, RowsRead done) override;
   void locate(Revision main, Callback<void(Result<RowNumber>)> done) override;
 
@@ -88,14 +91,15 @@ class HandPeers final : public PeerPort {
   }
   std::vector<raft::Message> sent;
 
-  void ask_hash(MemberId member, HashKind kind, Revision at, KvHashed done) override {
-    hasher.push_back({member, at, std::move(done), kind});
+  void ask_hash(MemberId member, const HashQuery& query, KvHashed done) override {
+    hasher.push_back({member, query.at, std::move(done), query.kind, query.compacted});
   }
   struct HashAsked {
     MemberId member;
     Revision at;
     KvHashed done;
     HashKind kind;
+    std::optional<Revision> compacted;
   };
   std::vector<HashAsked> hasher;
 

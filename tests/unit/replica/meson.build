@@ -28,6 +28,7 @@ test(
     'hand_member.cc',
     'hand_ports.cc',
     'corrupt/history_check_test.cc',
+    'corrupt/kv_hasher_test.cc',
     'apply/v2_store_test.cc',
     'large_write_test.cc',
     'lease_leader_test.cc',

@@ -363,7 +363,7 @@ TEST_CASE("a stopped member refuses each kind of request at once") {
   server.members().remove(MemberId{2}, note);
   server.members().update(MemberId{2}, {}, note);
   server.members().promote(MemberId{2}, note);
-  server.hash_kv(HashKind::etcd, {}, note);
+  server.hash_kv({}, note);
   server.set_cluster_version(
       "3.5.0", [&](const Command& /*command*/, const Result<Applied>& result) { note(result); });
   CHECK(errors == std::vector<std::string>(8, "etcdserver: server stopped"));

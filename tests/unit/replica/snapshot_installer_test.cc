@@ -131,9 +131,8 @@ TEST_CASE("no read goes on in the state of a snapshot") {
   const auto job = std::make_shared<TwoSlices>(follower.reads().context());
   job->run();
   std::string hashed;
-  follower.hash_kv(HashKind::etcd, {}, [&](const Result<KvHash>& hash) {
-    hashed = hash ? "ok" : hash.error().message;
-  });
+  follower.hash_kv(
+      {}, [&](const Result<KvHash>& hash) { hashed = hash ? "ok" : hash.error().message; });
   installing.finish();
   for (const Consumer& each : ranges) CHECK(each.end == state_replaced().message);
   CHECK(job->failure == state_replaced().message);

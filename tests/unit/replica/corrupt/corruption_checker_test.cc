@@ -93,6 +93,18 @@ TEST_CASE("a member that has compacted something else is not compared") {
   CHECK(comparing.member.peers.hasher.size() == 2);  // and not asked again for this compaction
 }
 
+TEST_CASE("after a member has skipped a compaction, the next check compares sums") {
+  Comparing comparing;
+  comparing.respond_with_hash(0, comparing.own.value, comparing.own.before);
+  comparing.member.peers.hasher[1].done(mvcc::compacted_error());
+  comparing.member.compact(3);
+  comparing.settle();
+  comparing.pass(10);
+  REQUIRE(comparing.member.peers.hasher.size() == 4);
+  CHECK(comparing.member.peers.hasher[3].kind == HashKind::sum);
+  CHECK(comparing.member.peers.hasher[3].compacted == Revision{3});
+}
+
 TEST_CASE("the whole history is compared when that is asked for") {
   HandMember::Options options = one_of_three();
   options.config.corrupt_check_ticks = 10;
@@ -114,7 +126,7 @@ TEST_CASE("a member has the same hash of a revision before and after its compact
   member.run();
   const auto hash_at = [&](std::int64_t revision) {
     std::optional<KvHash> found;
-    member.replica->hash_kv(HashKind::etcd, Revision{revision},
+    member.replica->hash_kv({.at = Revision{revision}},
                             [&](const Result<KvHash>& hash) { found = hash.value(); });
     member.run();
     return found.value();

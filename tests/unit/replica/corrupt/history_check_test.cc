@@ -19,8 +19,7 @@ struct Starting {
     member.options.config.checks_history_at_start = true;
     member.restart();
     publish();
-    member.replica->hash_kv(HashKind::etcd, {},
-                            [&](const Result<KvHash>& hash) { own = hash.value(); });
+    member.replica->hash_kv({}, [&](const Result<KvHash>& hash) { own = hash.value(); });
     member.run();
     REQUIRE_FALSE(member.is_ready);
   }
@@ -123,6 +122,19 @@ TEST_CASE_FIXTURE(Starting, "a voter that lags does not differ") {
   responds(2, position);
   hashes(2, own);
   CHECK(member.is_ready);
+}
+
+TEST_CASE_FIXTURE(Starting, "a voter that is ahead is asked before it can compact its position") {
+  responds(2, std::optional{Position{position->applied.next(), Revision{3}, Revision{2}}});
+  REQUIRE(member.peers.hasher.size() == 1);
+  CHECK(member.peers.hasher[0].at == Revision{3});
+  CHECK(member.peers.hasher[0].compacted == Revision{2});
+  // The positions are still compared: this member gets there without a compaction.
+  responds(3, std::optional{Position{position->applied.next(), Revision{3}, Revision{2}}});
+  CHECK_FALSE(has_halted());
+  send_entries(member, {foreign_put(RequestId{2}, "colour", "red")});
+  member.run();
+  CHECK(has_halted());
 }
 
 TEST_CASE_FIXTURE(Starting, "a member serves beside voters that cannot compare") {

@@ -43,6 +43,7 @@ CLIENTS: list[tuple[type[Client], type[Connection]]] = [
 ]
 CATCH_UP_SECONDS = 90
 LOST_SECONDS_MAX = 180  # the time bounds of one round stretch by no more than this
+HEAVY_LOST_SECONDS_MAX = 600  # there the load itself takes the CPUs
 LONG_RUN_SECONDS = 600  # in the second half of such a run, one voter is never restarted
 
 
@@ -144,8 +145,9 @@ class Rounds:
 
     def _keep_pace(self) -> None:
         self._timeline.pace.tick(self.deployment.processes())
-        if self._timeline.pace.lost_since(self._round_begun) > LOST_SECONDS_MAX:
-            raise Inconclusive(f"one round has waited {LOST_SECONDS_MAX} s for a CPU")
+        most = HEAVY_LOST_SECONDS_MAX if self.deployment.is_heavy else LOST_SECONDS_MAX
+        if self._timeline.pace.lost_since(self._round_begun) > most:
+            raise Inconclusive(f"one round has waited {most} s for a CPU")
 
     def summary(self) -> str:
         """How much the checks of availability have seen."""

@@ -91,6 +91,19 @@ test(
   suite : 'quick',
 )
 
+# A model checker of Raft. Its speed decides how deep it gets, so it is optimised.
+explorer_test = executable(
+  'explorer_test', 'explorer/explorer_main.cc', 'explorer/fingerprint.cc', 'explorer/history.cc',
+  'explorer/machine.cc', 'explorer/memo.cc', 'explorer/schedule.cc',
+  cpp_args : '-fno-access-control',  # fingerprint.cc looks inside a node
+  include_directories : root_inc,
+  dependencies : [raft_testing_dep, boost_dep, jemalloc_dep],
+)
+# The other two starts meet a livelock.
+foreach start : ['voters', 'plain']
+  test('explorer_' + start, explorer_test, args : ['--start', start], suite : 'quick', timeout : 120)
+endforeach
+
 # An operator who makes mistakes with two clusters, against the decision of the start.
 test(
   'sim_mistakes',

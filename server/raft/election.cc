@@ -120,6 +120,7 @@ void Node::State::reset(Term new_term) {
   drop_reads();
   shares_log = false;
   early_response.reset();
+  refused.reset();
   leader = MemberId{};
   election_elapsed = 0;
   heartbeat_elapsed = 0;

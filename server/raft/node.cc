@@ -44,6 +44,7 @@ Node::State::State(const Config& node_config, Rng node_rng, Restored restored)
       log{restored.start_index, restored.start_term, std::move(restored.entries)},
       tracker{sorted(restored.conf), log.last_index(), window()},
       compared_term{term},
+      first_term{term},
       writes{log.last_index(), restored.hard_state},
       saved_hard_state{restored.hard_state},
       saved_index{log.last_index()},

@@ -90,6 +90,7 @@ void Node::State::accept_up_to(Index index) {
 }
 
 void Node::State::note_accepted(Index index) {
+  refused.reset();
   if (index >= awaited_witness()) compared_term = term;
   set_shares_log(index >= commit);
 }
@@ -99,6 +100,17 @@ void Node::State::note_accepted(Index index) {
 // A heartbeat carries the leader's commit index, but at most its match for this member. The match
 // may lag behind the acknowledgements. It is 0 if the leader's process has had none.
 void Node::State::note_match(Index heartbeat_commit) {
+  const std::optional<Refused> last = std::exchange(refused, std::nullopt);
+  if (heartbeat_commit > Index{}) {
+    // A founding member has acknowledged nothing since its start, so it did that before. It had
+    // checked this leader's log by then, and had stored the leader's term.
+    if (first_term == term) is_founding = false;
+    // A new leader's commit index may be below the witness, and may stay there until this member
+    // takes an entry. Then no heartbeat can show more than that the match has reached that index.
+    if (last && heartbeat_commit >= last->leader_commit && !log.matches(commit, term)) {
+      compared_term = term;
+    }
+  }
   if (heartbeat_commit >= awaited_witness()) compared_term = term;
   if (heartbeat_commit >= commit) return set_shares_log(true);
   if (heartbeat_commit == Index{}) set_shares_log(false);

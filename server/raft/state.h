@@ -197,7 +197,13 @@ struct Node::State {
   Failover failover;
 
   // Followers only; see shared_log.cc.
-  Term compared_term;              // the last term whose leader has shown the witness
+  Term compared_term;  // the last term whose leader has shown the witness
+  Term first_term;     // at the start
+  struct Refused {
+    Index previous;
+    Index leader_commit;
+  };
+  std::optional<Refused> refused;  // the last such append since the last heartbeat
   bool shares_log = false;         // the leader has matched all committed entries of this member
   std::deque<Question> questions;  // for read indexes, without a response yet; the oldest first
   std::optional<Message> early_response;  // a read index that waits for `shares_log`

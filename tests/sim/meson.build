@@ -99,10 +99,7 @@ explorer_test = executable(
   include_directories : root_inc,
   dependencies : [raft_testing_dep, boost_dep, jemalloc_dep],
 )
-# The other two starts meet a livelock.
-foreach start : ['voters', 'plain']
-  test('explorer_' + start, explorer_test, args : ['--start', start], suite : 'quick', timeout : 120)
-endforeach
+test('explorer', explorer_test, suite : 'quick', timeout : 120)
 
 # An operator who makes mistakes with two clusters, against the decision of the start.
 test(

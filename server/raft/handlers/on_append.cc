@@ -72,6 +72,11 @@ void Node::State::acknowledge(MemberId to, Index index) {
 }
 
 void Node::State::reject(const Message& append, EntryLog::Place hint) {
+  // If the leader cannot go back, etcd and earlier releases repeat a refused append at once. So the
+  // same refusal leaves only once between two heartbeats.
+  const bool is_repeated = refused && refused->previous == append.index;
+  refused = Refused{append.index, append.commit};
+  if (is_repeated) return;
   send({.type = MessageType::append_response,
         .to = append.from,
         .term = term,

@@ -44,7 +44,8 @@ std::uint64_t fingerprint_of(const raft::Node& node) {
   for (const auto& held : s.held) {
     h.add(held.after.value() - s.writes.completed().value(), held.message);
   }
-  h.add(s.is_founding);
+  h.add(s.is_founding, s.is_founding && s.first_term == s.term);
+  if (s.refused) h.add(s.refused->previous, s.refused->leader_commit);
   return h.value();
 }
 

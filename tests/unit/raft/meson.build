@@ -36,6 +36,7 @@ test(
     'read_index_test.cc',
     'read_queue_test.cc',
     'replication_test.cc',
+    'restart_test.cc',
     'fetch_test.cc',
     'shared_log_test.cc',
     'snapshot_test.cc',

@@ -24,7 +24,6 @@ SOURCE_LINES = 600
 LONG_HEADER_LINES = 260
 LONG_HEADERS = {
     "server/raft/node.h",
-    "server/raft/state.h",
 }
 
 # The words are concatenated so that lint does not report this file.

@@ -1,4 +1,4 @@
-# unit/ mirrors the tree: server/raft/quorum.cc is tested by tests/unit/raft/quorum_test.cc.
+# unit/ mirrors the tree: server/wal/format.cc is tested by tests/unit/wal/format_test.cc.
 doctest_main = static_library('doctest_main', 'doctest_main.cc', dependencies : doctest_dep)
 test_dep = declare_dependency(
   link_with : doctest_main,

@@ -8,7 +8,7 @@
 #include "common/text/hex.h"
 #include "proto/raft.pb.h"
 #include "server/membership/member_json.h"
-#include "server/raft/conf_changer.h"
+#include "server/raft/configuration.h"
 #include "server/replica/apply/command.h"
 #include "server/replica/apply/conf_state_json.h"
 
@@ -62,7 +62,7 @@ Status take_into(Roster& roster, const replica::BucketChange& pair) {
 void Roster::apply(const raft::Entry& entry) {
   const auto change = conf_change_in(entry);
   if (!change) return;
-  auto next = raft::ConfChanger{conf}.change(replica::to_raft_change(*change));
+  auto next = raft::changed(conf, replica::to_raft_change(*change));
   if (next && change_members(*change, *this)) conf = std::move(*next);
 }
 

@@ -181,10 +181,7 @@ std::string to_text(const HardState& state) {
 
 std::string to_text(const ConfState& conf) {
   std::string text = list(conf.voters);
-  if (!conf.voters_outgoing.empty()) text += '&' + list(conf.voters_outgoing);
   if (!conf.learners.empty()) text += " learners" + list(conf.learners);
-  if (!conf.learners_next.empty()) text += " learners_next" + list(conf.learners_next);
-  if (conf.auto_leave) text += " auto_leave";
   return text;
 }
 

@@ -15,7 +15,7 @@ namespace quorate::raft {
 [[nodiscard]] std::string_view to_text(ProgressState state);
 [[nodiscard]] std::string to_text(const Entry& entry);  // index/term:"data", long data cut short
 [[nodiscard]] std::string to_text(const HardState& state);
-[[nodiscard]] std::string to_text(const ConfState& conf);  // (n1 n2)&(n1 n3) learners(n4)
+[[nodiscard]] std::string to_text(const ConfState& conf);  // (n1 n2) learners(n4)
 [[nodiscard]] std::string to_text(const SnapshotMeta& snapshot);
 [[nodiscard]] std::string to_text(const Message& message);
 [[nodiscard]] std::string to_text(const Persist& persist);

@@ -1,174 +1,96 @@
-// Ticks and elections (Raft §5.2, §5.4.1; pre-vote: thesis §9.6; quorum check: thesis §6.2).
-#include "common/ensure.h"
-#include "server/raft/conf_changer.h"
-#include "server/raft/state.h"
+#include "server/raft/election.h"
+
+#include <string_view>
+#include <utility>
+
+#include "server/raft/configuration.h"
 
 namespace quorate::raft {
 namespace {
 
-// A normal election takes two writes to the disk and a round trip.
-constexpr std::uint32_t kExpectingTicks = 3;
+constexpr std::string_view kTransferContext = "CampaignTransfer";  // etcd's members know this one
+constexpr std::string_view kFailoverContext = "CampaignFailover";
+
+// A member has one vote in a term. It has promised nothing about a later term, and a term with a
+// leader needs no further vote.
+bool is_free_to_vote(const Core& core, MemberId leader, const Message& request) {
+  if (request.term != core.term) return request.term > core.term;
+  return core.vote == MemberId{} ? leader == MemberId{} : core.vote == request.from;
+}
 
 }  // namespace
 
-void Node::State::tick() {
-  if (expecting_ticks > 0) --expecting_ticks;
-  if (role == Role::leader) return tick_leader();
-  if (config.has_failover && tick_failover()) return;
-  ++election_elapsed;
-  if (is_promotable() && election_elapsed >= election_timeout) {
-    election_elapsed = 0;
-    stand_for_election(config.pre_vote ? Election::pre_vote : Election::vote);
-  }
+Cause cause_of(const Message& request) {
+  if (request.context.view() == kTransferContext) return Cause::transfer;
+  return request.context.view() == kFailoverContext ? Cause::failover : Cause::timeout;
 }
 
-void Node::State::tick_leader() {
-  ++heartbeat_elapsed;
-  ++election_elapsed;
-  if (election_elapsed >= config.election_ticks) {
-    election_elapsed = 0;
-    if (config.check_quorum) check_quorum();
-    if (role != Role::leader) return;
-    transferee = MemberId{};  // abort a leadership transfer that has timed out
-    if (!tracker.is_voter(config.id)) return become_follower(term, MemberId{});
-  }
-  leave_joint_if_due();
-  if (heartbeat_elapsed >= config.heartbeat_ticks) {
-    heartbeat_elapsed = 0;
-    for (Tracker::Peer& peer : tracker.peers()) peer.may_resend = true;
-    broadcast_heartbeat();
-  }
-}
-
-void Node::State::check_quorum() {
-  if (!tracker.is_quorum_active()) return become_follower(term, MemberId{});
-  for (Tracker::Peer& peer : tracker.peers()) {
-    peer.progress.set_recently_active(peer.id == config.id);
-  }
-}
-
-bool Node::State::is_promotable() const {
-  return tracker.is_voter(config.id) && !is_snapshot_pending();
-}
-
-bool Node::State::has_unapplied_conf_change() const {
-  const Index from = std::max(applied, log.start_index());
-  for (Index index = from.next(); index <= commit; index = index.next()) {
-    if (log.at(index).type != EntryType::normal) return true;
-  }
-  return false;
-}
-
-// A member that has not applied a committed conf change does not know the current voters.
-bool Node::State::may_stand() const {
-  return role != Role::leader && is_promotable() && !has_unapplied_conf_change();
-}
-
-void Node::State::stand_for_election(Election election) {
-  if (!may_stand()) return;
-  stood_in = election;
-  if (election == Election::pre_vote) {
-    become_pre_candidate();
-  } else {
-    become_candidate();
-  }
-  for (const MemberId voter : all_voters(tracker.conf())) {
-    if (voter != config.id) request_vote(voter, election);
-  }
-  // A pre-vote needs no write, so it counts at once. A member's real vote for itself counts once it
-  // is durable: see on_persisted().
-  if (election == Election::pre_vote) tracker.record_vote(config.id, true);
-  decide_election();
-}
-
-void Node::State::request_vote(MemberId voter, Election election) {
-  const bool is_pre_vote =
-      election == Election::pre_vote || election == Election::failover_pre_vote;
-  Message request{.type = is_pre_vote ? MessageType::pre_vote : MessageType::vote,
+void ask_for_vote(Core& core, MessageType type, Cause cause, MemberId voter) {
+  Message request{.type = type,
                   .to = voter,
-                  .term = is_pre_vote ? term.next() : term,
-                  .log_term = log.last_term(),
-                  .index = log.last_index()};
-  if (election == Election::transfer) request.context = SharedBytes{kCampaignTransfer};
-  if (election == Election::failover || election == Election::failover_pre_vote) {
-    request.context = SharedBytes{kCampaignFailover};
+                  .term = core.term,
+                  .log_term = core.log.last_term(),
+                  .index = core.log.last_index()};
+  if (cause == Cause::transfer) request.context = SharedBytes{kTransferContext};
+  if (cause == Cause::failover) request.context = SharedBytes{kFailoverContext};
+  // A real request announces this member's vote for itself.
+  if (type == MessageType::vote) return core.promise(std::move(request));
+  request.term = core.term.next();
+  core.send(std::move(request));
+}
+
+// A learner responds too. A candidate asks only the members that it knows as voters, so this member
+// may have been promoted without having learned of it.
+bool respond_to_vote(Core& core, MemberId leader, const Message& request) {
+  const bool is_real = request.type == MessageType::vote;
+  const bool has_whole_log = core.log.is_up_to_date(request.index, request.log_term);
+  const bool is_granted = has_whole_log && is_free_to_vote(core, leader, request);
+  Message response{.type = is_real ? MessageType::vote_response : MessageType::pre_vote_response,
+                   .to = request.from,
+                   .term = is_granted ? request.term : core.term,
+                   .reject = !is_granted};
+  if (!is_granted) {
+    // See Node::State::learn_commit(). etcd's members neither send nor read these two fields.
+    response.commit = core.commit;
+    response.log_term = core.log.term_of(core.commit).value();
   }
-  send(std::move(request));
+  core.promise(std::move(response));
+  if (is_real && is_granted) core.vote = request.from;
+  return is_real && is_granted;
 }
 
-void Node::State::decide_election() {
-  switch (tracker.vote_result()) {
-    case VoteResult::pending:
-      return;
-    case VoteResult::lost:
-      return become_follower(term, MemberId{});
-    case VoteResult::won:
-      if (role == Role::pre_candidate) return stand_for_election(Election::vote);
-      become_leader();
-      broadcast_append();
-  }
+// ---- Ballot
+
+Ballot::Ballot(Core& core, MessageType type, Cause cause) : awaited_{core.conf.voters} {
+  std::erase(awaited_, core.config.id);
+  for (const MemberId voter : awaited_) ask_for_vote(core, type, cause, voter);
 }
 
-void Node::State::reset(Term new_term) {
-  if (new_term != term) {
-    ENSURE(new_term > term);
-    term = new_term;
-    vote = MemberId{};
-    failover = {};
-    if (leader != MemberId{}) expecting_ticks = kExpectingTicks;
-  }
-  drop_reads();
-  shares_log = false;
-  early_response.reset();
-  refused.reset();
-  leader = MemberId{};
-  election_elapsed = 0;
-  heartbeat_elapsed = 0;
-  election_timeout =
-      config.election_ticks + static_cast<std::uint32_t>(rng.below(config.election_ticks));
-  transferee = MemberId{};
-  pending_conf_index = Index{};
-  uncommitted_bytes = 0;
-  tracker.reset(log.last_index());
+void Ballot::count(const Message& response) {
+  if (std::erase(awaited_, response.from) > 0 && !response.reject) ++grants_;
 }
 
-void Node::State::become_follower(Term new_term, MemberId new_leader) {
-  reset(new_term);
-  role = Role::follower;
-  leader = new_leader;
+bool Ballot::is_won(const Core& core) const {
+  return is_majority(core.conf, grants_);
 }
 
-void Node::State::become_pre_candidate() {
-  ENSURE(role != Role::leader);
-  // The term stays, so that a member that cannot win does not disrupt the cluster (thesis §9.6).
-  tracker.reset_votes();
-  leader = MemberId{};
-  role = Role::pre_candidate;
+bool Ballot::is_lost(const Core& core) const {
+  return !is_majority(core.conf, grants_ + awaited_.size());
 }
 
-void Node::State::become_candidate() {
-  ENSURE(role != Role::leader);
-  reset(term.next());
-  vote = config.id;
-  role = Role::candidate;
+// ---- Candidate
+
+Candidate::Candidate(Core& core, Cause cause)
+    : cause_{cause},
+      ballot_{core, MessageType::vote, cause},
+      timeout_{core.after(core.draw_election_timeout())} {
+  core.vote = core.config.id;
 }
 
-void Node::State::become_leader() {
-  ENSURE(role == Role::candidate);
-  reset(term);
-  role = Role::leader;
-  leader = config.id;
-  is_founding = false;
-  failover = {};
-  Progress& own = tracker.find(config.id)->progress;
-  own.become_replicate();
-  own.set_recently_active(true);
-  own.acknowledged(writes.durable());
-  // The unapplied entries may hold a conf change. Accept no other until all of them are applied.
-  pending_conf_index = log.last_index();
-  // Entries of older terms commit only together with an entry of this term (Raft §5.4.2), so append
-  // an empty one.
-  append_own(EntryType::normal, {});
+// The ballot counts the own vote. A crash must not free that vote for another candidate.
+bool Candidate::has_won(const Core& core) const {
+  const HardState& durable = core.writes.hard_state();
+  return durable.term == core.term && durable.vote == core.vote && ballot_.is_won(core);
 }
 
 }  // namespace quorate::raft

@@ -6,6 +6,7 @@
 //      ^                                                                          peers
 //      +---------------- Persisted, Applied, Unreachable <------------------------ state
 //
+// state.h shows how the parts of a node fit together.
 // Source: Ongaro's thesis; the wire behaviour is that of etcd, whose members may be our peers.
 #pragma once
 
@@ -28,7 +29,7 @@ struct Config {
   std::uint32_t heartbeat_ticks = 1;
   bool pre_vote = true;
   bool check_quorum = true;
-  bool has_failover = false;             // see failover.cc; without it, elections are etcd's
+  bool has_failover = false;             // see failover.h; without it, elections are etcd's
   bool sends_snapshot_to_empty = false;  // a follower without entries never gets the whole log
   std::size_t append_bytes_max = std::size_t{1} << 20;  // entries of one message, at least one
   std::uint32_t inflight_messages_max = 512;            // unacknowledged appends per follower
@@ -79,7 +80,7 @@ struct Applied {  // the state machine has applied all entries up to here, or th
   Index index;
 };
 // The state machine has applied the conf change at this index and all entries before it. If it
-// refused the change, the member ids in `change` are 0. The node hands out no later entry until
+// refused the change, the member in `change` is 0. The node hands out no later entry until
 // this event arrives. Requires: can_apply(change).
 struct ConfApplied {
   Index index;
@@ -232,7 +233,8 @@ class Node {
 
  private:
   struct State;
-  friend class Invariants;  // looks inside, in tests, after every step
+  friend class Invariants;   // looks inside, in tests, after every step
+  friend class Fingerprint;  // copies and hashes the state for tests/sim/explorer
   std::unique_ptr<State> state_;
 };
 

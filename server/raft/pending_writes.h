@@ -32,6 +32,8 @@ class PendingWrites {
   [[nodiscard]] PersistId completed() const { return completed_; }
 
  private:
+  friend class Fingerprint;
+
   struct Write {
     Index last;
     std::optional<HardState> hard_state;

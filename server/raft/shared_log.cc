@@ -1,24 +1,11 @@
-// A follower checks that its leader has the same log, and confirms reads only with such a leader.
-//
-// Raft assumes that two entries with the same index and term are equal (Raft §5.3). That fails once
-// a majority has lost its state. Example: voter A leads in term 3, and learner B has its entries up
-// to 30. A is rolled back to a disk snapshot of term 2, wins term 3 again, and writes other entries
-// 10 to 30. By index and term, B's log matches, and B would append A's entry 31 to the lost writes.
-//
-// So a follower also compares the data of the entries. Requests have random ids, so the entries of
-// two histories differ. Three rules use only etcd's messages, and so work with any leader:
-//
-// 1. A follower acknowledges no more than an append has shown. A leader that reuses a term begins
-//    with the first entry of that term, so it has to send the entries that differ.
-// 2. In a new term, a follower asks once more for its witness: its newest committed entry with
-//    data. A voter skips this in an ordinary failover, which must not take longer.
-// 3. A read index counts only while the leader replicates to this member, and has matched all its
-//    committed entries. A leader keeps that match only in memory.
+#include "server/raft/shared_log.h"
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
-#include "server/raft/state.h"
+#include "server/raft/configuration.h"
+#include "server/raft/core.h"
 
 namespace quorate::raft {
 namespace {
@@ -33,118 +20,115 @@ bool is_replicated(const Entry& entry) {
 
 }  // namespace
 
-// ---- Appends
+// Of a compacted entry, the log knows only that its term is not newer than that of the log's start.
+bool contradicts_committed(const Core& core, Index index, Term term) {
+  const EntryLog& log = core.log;
+  if (index < log.start_index()) return term > log.term_of(log.start_index()).value();
+  return index <= core.commit && !log.matches(index, term);
+}
 
-bool Node::State::has_other_data(const Message& append) const {
+bool is_foreign(const Core& core, const Message& append) {
+  if (contradicts_committed(core, append.index, append.log_term)) return true;
   for (const Entry& theirs : append.entries) {
-    if (theirs.index > log.last_index()) break;
-    if (theirs.index <= log.start_index() || !is_replicated(theirs)) continue;
-    const Entry& own = log.at(theirs.index);
+    if (theirs.index > core.log.last_index()) break;
+    if (contradicts_committed(core, theirs.index, theirs.term)) return true;
+    if (theirs.index <= core.log.start_index() || !is_replicated(theirs)) continue;
+    const Entry& own = core.log.at(theirs.index);
     if (own.term == theirs.term && own != theirs) return true;
   }
   return false;
 }
 
-// Call before follow(). If a lost leader comes back and begins its term anew, it may be another
-// process. Its first entries may all be empty, so rule 1 would compare nothing.
-//
-// The true leader never sends an acknowledged entry again, but ends the suspicion with a heartbeat:
-// see note_match(). For that it must have committed the witness, or be able to without this member.
-void Node::State::suspect_returning_leader(const Message& message) {
-  if (leader != MemberId{} && !has_lost_leader()) return;
-  const bool begins_anew =
-      message.type == MessageType::heartbeat ? message.commit == Index{} : message.log_term < term;
-  if (begins_anew && (log.matches(commit, term) || !tracker.is_voter(config.id))) {
-    compared_term = {};
-  }
+// ---- SharedLog
+
+// If a lost leader comes back and begins its term anew, it may be another process. Its first
+// entries may all be empty, so rule 1 would compare nothing. A voter does not ask a leader that may
+// be waiting for it to commit the first entry of the term.
+void SharedLog::on_leader_back(const Core& core, const Message& message) {
+  const bool begins_anew = message.type == MessageType::heartbeat ? message.commit == Index{}
+                                                                  : message.log_term < core.term;
+  const bool may_ask =
+      core.log.matches(core.commit, core.term) || !is_voter(core.conf, core.config.id);
+  if (begins_anew && may_ask) compared_term_ = {};
 }
 
 // 0 if the leader has shown the witness, or if the log holds none.
-// The term of the start counts as compared: this member may have acknowledged the witness before.
-Index Node::State::awaited_witness() const {
-  if (compared_term == term) return {};
-  for (Index index = commit; index > log.start_index(); index = index.prev()) {
-    const Entry& entry = log.at(index);
+Index SharedLog::awaited_witness(const Core& core) const {
+  if (compared_term_ == core.term) return {};
+  for (Index index = core.commit; index > core.log.start_index(); index = index.prev()) {
+    const Entry& entry = core.log.at(index);
     if (!is_replicated(entry)) break;
     if (!entry.data.empty()) return index;
   }
   return {};
 }
 
-EntryLog::Place Node::State::before_witness(EntryLog::Place hint) const {
-  const Index witness = awaited_witness();
-  if (witness == Index{} || hint.index < witness) return hint;
-  return {witness.prev(), log.term_of(witness.prev()).value()};
+std::optional<EntryLog::Place> SharedLog::wanted_start(const Core& core) const {
+  if (is_founding()) return EntryLog::Place{};
+  const Index witness = awaited_witness(core);
+  if (witness == Index{}) return std::nullopt;
+  return EntryLog::Place{witness.prev(), core.log.term_of(witness.prev()).value()};
 }
 
-bool Node::State::skips_witness(const Message& append) const {
-  const bool is_failover = expecting_ticks > 0 && tracker.is_voter(config.id);
-  const Index witness = awaited_witness();
-  return !is_failover && witness != Index{} && witness <= append.index;
+bool SharedLog::is_skipped_by(const Core& core, const Message& append) const {
+  const std::optional<EntryLog::Place> wanted = wanted_start(core);
+  if (!wanted || append.index <= wanted->index) return false;
+  const bool is_failover =
+      !core.has_passed(core.successor_expected) && is_voter(core.conf, core.config.id);
+  return is_founding() || !is_failover;
 }
 
-// Acknowledges the leader's log up to `index`.
-void Node::State::accept_up_to(Index index) {
-  acknowledge(leader, index);
-  note_accepted(index);
+void SharedLog::on_accepted(const Core& core, Index index) {
+  end_founding();
+  if (index >= awaited_witness(core)) compared_term_ = core.term;
 }
 
-void Node::State::note_accepted(Index index) {
-  refused.reset();
-  if (index >= awaited_witness()) compared_term = term;
-  set_shares_log(index >= commit);
+// A heartbeat's commit index is the lower of the leader's commit index and its match for this
+// member. It is 0 if the leader's process has had no acknowledgement.
+void SharedLog::on_heartbeat(const Core& core, const Message& heartbeat,
+                             std::optional<Index> leader_commit) {
+  if (heartbeat.commit == Index{}) return;
+  // A founding member has acknowledged nothing since its start, so it did that before. It had
+  // checked this leader's log by then, and had stored the leader's term.
+  if (founding_term_ == core.term) end_founding();
+  // A new leader's commit index may be below the witness, and may stay there until this member
+  // takes an entry. Then no heartbeat can show more than that the match has reached that index.
+  const bool shows_all_it_can = leader_commit && heartbeat.commit >= *leader_commit &&
+                                !core.log.matches(core.commit, core.term);
+  if (shows_all_it_can || heartbeat.commit >= awaited_witness(core)) compared_term_ = core.term;
 }
 
-// ---- Reads
+// ---- ReadGate
 
-// A heartbeat carries the leader's commit index, but at most its match for this member. The match
-// may lag behind the acknowledgements. It is 0 if the leader's process has had none.
-void Node::State::note_match(Index heartbeat_commit) {
-  const std::optional<Refused> last = std::exchange(refused, std::nullopt);
-  if (heartbeat_commit > Index{}) {
-    // A founding member has acknowledged nothing since its start, so it did that before. It had
-    // checked this leader's log by then, and had stored the leader's term.
-    if (first_term == term) is_founding = false;
-    // A new leader's commit index may be below the witness, and may stay there until this member
-    // takes an entry. Then no heartbeat can show more than that the match has reached that index.
-    if (last && heartbeat_commit >= last->leader_commit && !log.matches(commit, term)) {
-      compared_term = term;
-    }
-  }
-  if (heartbeat_commit >= awaited_witness()) compared_term = term;
-  if (heartbeat_commit >= commit) return set_shares_log(true);
-  if (heartbeat_commit == Index{}) set_shares_log(false);
-}
-
-void Node::State::set_shares_log(bool is_so) {
-  shares_log = is_so;
-  if (shares_log && early_response) take_read_index(*std::exchange(early_response, std::nullopt));
-}
-
-void Node::State::note_question(const SharedBytes& context) {
-  if (questions.size() == kQuestionsMax) questions.pop_front();
-  questions.push_back({context, commit});
+void ReadGate::ask(Core& core, MemberId leader, const SharedBytes& context) {
+  if (core.questions.size() == kQuestionsMax) core.questions.pop_front();
+  core.questions.push_back({context, core.commit});
+  core.send({.type = MessageType::read_index, .to = leader, .entries = {{.data = context}}});
 }
 
 // etcd and earlier releases respond to any sender, also to one that is not a member.
-void Node::State::take_read_index(const Message& response) {
+void ReadGate::on_response(Core& core, MemberId leader, const Message& response) {
   const SharedBytes& context = response.entries.front().data;
-  const auto question = std::ranges::find(questions, context, &Question::context);
-  const bool is_open = question != questions.end();
-  if (is_open && response.index < question->commit) {
+  const auto question = std::ranges::find(core.questions, context, &Question::context);
+  const bool is_known = question != core.questions.end();
+  if (is_known && response.index < question->commit) {
     // The leader of this term has committed that entry itself. A sole voter of etcd may name an old
     // index before it has committed in its term.
-    if (response.from == leader && log.matches(question->commit, term)) {
-      actions.conflict = LogConflict::foreign_entries;
+    if (response.from == leader && core.log.matches(question->commit, core.term)) {
+      core.actions.conflict = LogConflict::foreign_entries;
     }
-    return;
-  }
-  if (!shares_log || has_lost_leader()) {
-    early_response = response;
+  } else if (!is_open_) {
+    waiting_ = response;
   } else if (response.from == leader) {
-    actions.reads.push_back({context, response.index});
-    if (is_open) questions.erase(questions.begin(), std::next(question));
+    core.actions.reads.push_back({context, response.index});
+    if (is_known) core.questions.erase(core.questions.begin(), std::next(question));
   }
+}
+
+void ReadGate::on_match(Core& core, MemberId leader, Index match) {
+  if (match < core.commit) return;
+  is_open_ = true;
+  if (waiting_) on_response(core, leader, *std::exchange(waiting_, std::nullopt));
 }
 
 }  // namespace quorate::raft

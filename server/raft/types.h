@@ -34,8 +34,8 @@ struct HardState {
   friend bool operator==(const HardState&, const HardState&) = default;
 };
 
-// The members of the cluster. `voters_outgoing` is not empty during a joint change (thesis §4.3);
-// `learners_next` are voters of the outgoing half that become learners when it ends. All sorted.
+// The members of the cluster; each list is sorted. The last three fields describe a joint
+// configuration. etcd's formats and ours have them, but check_conf() refuses any that is set.
 struct ConfState {
   std::vector<MemberId> voters{};
   std::vector<MemberId> learners{};
@@ -56,19 +56,11 @@ struct SnapshotMeta {
 };
 
 enum class ConfChangeType : std::uint8_t { add_voter = 0, remove = 1, update = 2, add_learner = 3 };
-enum class ConfTransition : std::uint8_t { automatic = 0, joint_implicit = 1, joint_explicit = 2 };
 
-struct ConfChangeSingle {
-  ConfChangeType type = ConfChangeType::add_voter;
-  MemberId member;  // nobody (0) = no change: a change that was refused when it was applied
-
-  friend bool operator==(const ConfChangeSingle&, const ConfChangeSingle&) = default;
-};
-
-// Several changes go through a joint configuration. No changes at all = leave the joint one.
+// A membership change concerns one member (thesis §4.1).
 struct ConfChange {
-  ConfTransition transition = ConfTransition::automatic;
-  std::vector<ConfChangeSingle> changes;
+  ConfChangeType type = ConfChangeType::add_voter;
+  MemberId member{};  // nobody (0) = no change: a change that was refused when it was applied
 
   friend bool operator==(const ConfChange&, const ConfChange&) = default;
 };
@@ -107,7 +99,7 @@ struct Message {
   Index commit{};
   bool reject = false;
   Index reject_hint{};
-  SharedBytes context{};                   // heartbeat: a read's number; vote: kCampaignTransfer
+  SharedBytes context{};                   // heartbeat: a round of reads; vote: see election.h
   std::optional<SnapshotMeta> snapshot{};  // type snapshot only; the data travels separately
 
   friend bool operator==(const Message&, const Message&) = default;

@@ -8,7 +8,7 @@
 #include "common/wire.h"
 #include "server/datadir/etcd/etcd_log.h"
 #include "server/datadir/etcd/v2_replay.h"
-#include "server/raft/conf_changer.h"
+#include "server/raft/configuration.h"
 #include "tests/fuzz/parsers/memory_file.h"
 #include "tests/fuzz/targets.h"
 #include "tests/sim/fake_disk.h"

@@ -24,12 +24,12 @@ DECISION, FACTS, GROUPS, REASONS, REPORT, RULES = OF_DECISION = [
 BOOTSTRAPPER = "server/bootstrap/founding/bootstrapper.cc"
 JOINER = "server/bootstrap/join/joiner.cc"
 SHARED_LOG = "server/raft/shared_log.cc"
-ON_APPEND = "server/raft/handlers/on_append.cc"
+FOLLOWER = "server/raft/follower.cc"
 CONTACTS = "server/membership/contacts.h"
 SOURCES = {name: [*OF_DECISION, BOOTSTRAPPER, JOINER,
                   *(str(each.relative_to(ROOT)) for each in ROOT.glob(f"tests/sim/{name}/*.cc"))]
            for name in ("founding", "mistakes")}
-SOURCES["mistakes"] += [str(each.relative_to(ROOT)) for each in ROOT.glob("server/raft/**/*.cc")]
+SOURCES["mistakes"] += [str(each.relative_to(ROOT)) for each in ROOT.glob("server/raft/*.cc")]
 SOURCES["invariants"] = [*OF_DECISION, "tests/unit/bootstrap/invariants_test.cc",
                          "tests/unit/bootstrap/scenes.cc"]
 USER_OF = {CONTACTS: "tests/sim/mistakes/raft.cc"}
@@ -115,12 +115,12 @@ OF_MISTAKES = [
      "&Member::is_learner) % 2 == 1 &&", "&Member::is_learner) % 2 == 2 &&"),
     (SHARED_LOG, "a follower compares only indexes and terms",
      "own != theirs) return true;", "own != theirs) return false;"),
-    (ON_APPEND, "a follower acknowledges more than an append has shown",
-     "accept_up_to(std::min(last, commit));", "accept_up_to(commit);"),
+    (FOLLOWER, "a follower acknowledges more than an append has shown",
+     "acknowledge(core, end);", "acknowledge(core, std::max(end, core.commit));"),
     (SHARED_LOG, "a follower asks for no witness",
      "if (!entry.data.empty()) return index;", ""),
     (SHARED_LOG, "a follower does not suspect a leader that begins its term anew",
-     "if (begins_anew && (", "if (false && ("),
+     "if (begins_anew && may_ask)", "if (false)"),
 ]
 
 OF_INVARIANTS = [

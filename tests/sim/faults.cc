@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <array>
 
-#include "server/raft/conf_changer.h"
+#include "server/raft/configuration.h"
 #include "server/raft/describe.h"
 #include "tests/sim/simulation.h"
 

@@ -1,5 +1,6 @@
 #!/usr/bin/python3 -B
 """Plants a fault in the server's core, and expects the simulation to find it; then the next one.
+The faults whose names begin with "explorer:" are for the explorer, which must also replay each.
 
     faults.py [--only WORD] [--seeds N]
 
@@ -12,10 +13,11 @@ Works on a copy of the sources in build/faults. The first build takes some minut
 import argparse
 import contextlib
 import os
+import shlex
 import shutil
 import subprocess
 import sys
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 COPY = os.path.join(ROOT, "build", "faults", "source")
@@ -28,62 +30,83 @@ class Fault:
     file: str
     right: str  # the correct code; must occur once in the file
     wrong: str
+    bounds: str = ""  # the arguments of the explorer, if it is to find the fault
 
 
 FAULTS = [
     Fault("an entry of an older term is committed by counting",
-          "server/raft/replicate.cc",
-          "if (!log.matches(reached, term)) return false;", ""),
+          "server/raft/leader.cc",
+          "if (stored >= first_index_) core.commit", "core.commit"),
     Fault("a member votes twice in a term",
-          "server/raft/handlers/on_vote.cc",
-          "(vote == MemberId{} && leader == MemberId{}) ||", "leader == MemberId{} ||"),
+          "server/raft/election.cc",
+          "core.vote == MemberId{} ? leader == MemberId{} :", "leader == MemberId{} ||"),
     Fault("a vote goes to a candidate that lacks entries",
-          "server/raft/handlers/on_vote.cc",
-          "!may_vote || !log.is_up_to_date(message.index, message.log_term)", "!may_vote"),
+          "server/raft/election.cc",
+          "core.log.is_up_to_date(request.index, request.log_term)", "true"),
     Fault("entries are acknowledged before they are on the disk",
-          "server/raft/node.cc",
-          "    case MessageType::append_response:\n", ""),
+          "server/raft/follower.cc",
+          "Index index) const {\n  core.promise(", "Index index) const {\n  core.send("),
     Fault("a vote leaves before it is on the disk",
-          "server/raft/node.cc",
-          "    case MessageType::vote_response:\n", ""),
+          "server/raft/election.cc",
+          "core.promise(std::move(response));", "core.send(std::move(response));"),
     Fault("a leader answers reads without asking whether it still leads",
-          "server/raft/handlers/on_read_index.cc",
-          "  reads.add(std::move(read));\n  reads.confirmed_by(",
-          "  return respond_to_read(read);\n  reads.confirmed_by("),
+          "server/raft/leader.cc",
+          "[](const Peer& p) { return p.round; }",
+          "[this](const Peer&) { return reads_.newest(); }"),
     Fault("a new leader answers reads before it knows what was committed",
-          "server/raft/handlers/on_read_index.cc",
-          "return log.matches(commit, term);", "return true;"),
+          "server/raft/leader.cc",
+          "reads_{first_index_}", "reads_{Index{}}"),
     Fault("a heartbeat tells a follower of commits that it may lack",
-          "server/raft/replicate.cc",
-          "const Index known_commit = std::min(peer.progress.match(), commit);",
-          "const Index known_commit = commit;"),
+          "server/raft/leader.cc",
+          "std::min(core.commit, peer.replication.match())", "core.commit"),
+    Fault("quorum: half of the voters are a majority",
+          "server/raft/configuration.h",
+          "2 * voters > conf", "2 * voters >= conf"),
+    Fault("quorum: a learner counts as a voter",
+          "server/raft/leader.cc",
+          "voters += peer.is_voter && ", "voters += "),
+    Fault("quorum: a leader counts the entries that it is still writing",
+          "server/raft/leader.cc",
+          "core.commit, core.writes.durable(),", "core.commit, core.log.last_index(),"),
+    Fault("election: a refusal counts as a vote",
+          "server/raft/election.cc",
+          " && !response.reject) ++grants_;", ") ++grants_;"),
+    Fault("election: a pre-vote counts as a vote",
+          "server/raft/state.cc",
+          "if (!is_pre_vote && as<Candidate>())", "if (as<Candidate>())"),
+    Fault("flow: a lost probe is never repeated",
+          "server/raft/replication.cc",
+          "if (must_wait && !is_prompted_) return", "if (must_wait) return"),
+    Fault("flow: a probe counts as an acknowledgement",
+          "server/raft/replication.cc",
+          "probe->is_waiting = true;", "probe->is_waiting = true;\n    match_ = previous;"),
     Fault("failover: one member's evidence starts an election",
           "server/raft/failover.cc",
-          "failover.is_leader_gone = true;\n    open_round();",
-          "failover.is_leader_gone = true;\n    stand_for_election(Election::failover);"),
+          "  if (!is_majority(core.conf, grants_.size())) return false;",
+          "  if (!is_majority(core.conf, grants_.size())) return is_leader_gone_;"),
     Fault("failover: a member grants without evidence of its own",
-          "server/raft/failover.cc",
-          "if (!has_lost_leader()) return;",
-          "if (!has_lost_leader()) return respond_to_vote(request);"),
+          "server/raft/state.cc",
+          "  const Cause cause = cause_of(request);\n",
+          "  const Cause cause = cause_of(request);\n"
+          "  if (cause == Cause::failover && as<Follower>()) on(PeerGone{followed()});\n"),
     Fault("failover: the evidence outlasts a message from the leader",
-          "server/raft/handlers/on_append.cc",
-          "  failover = {};\n", "  failover.silent_ticks = 0;\n"),
+          "server/raft/follower.cc",
+          "  failover_.reset();\n", ""),
     Fault("failover: the members have no order",
           "server/raft/failover.cc",
-          "if (!is_rival) return", "if (!is_rival || has_lost_leader()) return"),
+          "if (!is_rival) return", "if (!is_rival || core.may_stand()) return"),
     Fault("failover: a request that came too early is not repeated",
           "server/raft/failover.cc",
-          "if (has_granted(config.id)) request_vote(request.from, Election::failover_pre_vote);",
-          ""),
+          "ask_for_vote(core, MessageType::pre_vote, Cause::failover, request.from);", ""),
     Fault("failover: a majority stands without waiting for the other voters",
           "server/raft/failover.cc",
-          "if (is_unanimous && ", "if ((is_unanimous || has_lost_leader()) && "),
+          "return wait_ == Wait::over ||", "return is_asking() ||"),
     Fault("failover: a second dead voter stops the round",
           "server/raft/failover.cc",
-          "if (failover.has_waited && ", "if (!is_promotable() && "),
+          "if (wait_ != Wait::none && ", "if (!is_asking() && "),
     Fault("failover: silence opens no round",
-          "server/raft/failover.cc",
-          "if (is_leader_silent() && leader != MemberId{}) {", "if (leader == config.id) {"),
+          "server/raft/follower.cc",
+          "if (leader_ != MemberId{}) failover.", "if (leader_ == core.config.id) failover."),
     Fault("failover: an early leader forgets that the old one may still renew leases",
           "server/replica/core/lease_coordinator.cc",
           "was_elected_early() ? 3 : 2;", "was_elected_early() ? 0 : 2;"),
@@ -93,8 +116,8 @@ FAULTS = [
           "if (applied_ < Index{10}) "
           'core_.state.change_bucket(Bucket::meta, "confState", to_json(node.conf_state()));'),
     Fault("two changes of the members are under way at once",
-          "server/raft/handlers/on_propose.cc",
-          "if (pending_conf_index > applied) return false;", ""),
+          "server/raft/leader.cc",
+          " && last_change_ <= core.applied", ""),
     Fault("promotion: a learner without the mark is promoted",
           "server/replica/members/auto_promotion.cc",
           "member->auto_promote && ", ""),
@@ -155,7 +178,7 @@ FAULTS = [
           "status = restore_(*loaded);\n    gate_.open();"),
     Fault("a proposal leaves although its caller has gone",
           "server/replica/core/proposer.cc",
-          "if (queue_.remove(proposal)) return fail(", "return fail("),
+          "if (queue_.remove(proposal) || parts_.quota.withdraw(proposal))", ""),
     Fault("pinned: a leader takes a proposal of an earlier term",
           "server/replica/core/proposer.cc",
           "return node.role() == raft::Role::leader && node.term() == term;",
@@ -231,6 +254,42 @@ FAULTS = [
 ]
 
 
+def also_explored(name, bounds):
+    return replace(next(fault for fault in FAULTS if fault.name == name), bounds=bounds)
+
+
+# Each has small bounds that find it, so that a search takes a second at most.
+EXPLORED = [
+    also_explored("an entry of an older term is committed by counting",
+                  "--start voters --deviations 3 --milestones --only isolate"),
+    also_explored("a vote goes to a candidate that lacks entries",
+                  "--start plain --only isolate,timeout"),
+    also_explored("a vote leaves before it is on the disk",
+                  "--start plain --only restart,timeout"),
+    also_explored("a leader answers reads without asking whether it still leads",
+                  "--start voters --only isolate,read"),
+    also_explored("a new leader answers reads before it knows what was committed",
+                  "--start voters --only isolate,read"),
+    Fault("a member stands for election with an unapplied change of the members",
+          "server/raft/core.cc",
+          "if (log.at(index).type != EntryType::normal) return false;", "",
+          "--start founding --only timeout,slow_apply,isolate"),
+    Fault("a restarted founding member refuses entries for ever",
+          "server/raft/shared_log.cc",
+          "if (founding_term_ == core.term) end_founding();", "",
+          "--start founding --only stop,restart"),
+    Fault("a restarted member asks for its witness for ever",
+          "server/raft/shared_log.cc",
+          "if (shows_all_it_can || ", "if ((shows_all_it_can && is_founding()) || ",
+          "--start learner --deviations 3 --only remove,isolate,restart"),
+    Fault("flow: a lost snapshot is never replaced",
+          "server/raft/replication.cc",
+          "Snapshotting>(state_)) return;\n  probe_at(",
+          "Snapshotting>(state_) || !has_arrived) return;\n  probe_at(",
+          "--start voters --only add,lose"),
+]
+
+
 def run(*command, **options):
     return subprocess.run(command, cwd=ROOT, text=True, capture_output=True, check=False, **options)
 
@@ -258,11 +317,12 @@ def write(path, data):
         file.write(data)
 
 
-def build():
-    built = run("ninja", "-C", BUILD, "tests/sim/sim_test")
+def build(program):
+    built = run("ninja", "-C", BUILD, program)
     if built.returncode != 0:
         print(built.stdout)
-        sys.exit("the simulation cannot be built")
+        sys.exit(f"{program} cannot be built")
+    return os.path.join(BUILD, program)
 
 
 @contextlib.contextmanager
@@ -278,19 +338,36 @@ def planted(fault, copy):
         write(path, right)
 
 
+def failure_in(finished):
+    """The line that tells why the program has failed, or None if it has passed."""
+    if finished.returncode == 0:
+        return None
+    words = [line for line in finished.stdout.splitlines() if " failed: " in line]
+    return (words or finished.stderr.splitlines() or ["it crashed"])[0]
+
+
+def simulate(fault, seeds):
+    simulation = build("tests/sim/sim_test")
+    for kind in (["--join"],) if "/join/" in fault.file else ([], ["--raft"]):
+        if failure := failure_in(run(simulation, *kind, "--seeds", str(seeds), "--to-failure")):
+            return failure
+    return None
+
+
+def explore(fault):
+    searched = run(build("tests/sim/explorer_test"), *fault.bounds.split())
+    command = searched.stdout.partition("replay: ")[2]
+    if not command or failure_in(run(*shlex.split(command))) != failure_in(searched):
+        return None
+    return f"{failure_in(searched)}: {shlex.split(command)[-1]}"
+
+
 def is_found(fault, seeds):
     with planted(fault, COPY):
-        build()
-        simulation = os.path.join(BUILD, "tests", "sim", "sim_test")
-        for kind in (["--join"],) if "/join/" in fault.file else ([], ["--raft"]):
-            found = run(simulation, *kind, "--seeds", str(seeds), "--to-failure")
-            if found.returncode != 0:
-                words = [line for line in found.stdout.splitlines() if " failed: " in line]
-                words = words or found.stderr.splitlines()[:1] or ["it crashed"]
-                print(f"found: {fault.name}\n       {words[0]}", flush=True)
-                return True
-        print(f"MISSED: {fault.name}", flush=True)
-        return False
+        failure = explore(fault) if fault.bounds else simulate(fault, seeds)
+    print(f"found: {fault.name}\n       {failure}" if failure else f"MISSED: {fault.name}",
+          flush=True)
+    return failure is not None
 
 
 def main():
@@ -303,7 +380,8 @@ def main():
         set_up = run("meson", "setup", BUILD, COPY, "--buildtype=release")
         if set_up.returncode != 0:
             sys.exit(set_up.stdout)
-    faults = [fault for fault in FAULTS if flags.only in fault.name]
+    explored = [replace(fault, name=f"explorer: {fault.name}") for fault in EXPLORED]
+    faults = [fault for fault in FAULTS + explored if flags.only in fault.name]
     missed = [fault for fault in faults if not is_found(fault, flags.seeds)]
     print(f"{len(faults) - len(missed)} of {len(faults)} faults were found")
     return 1 if missed else 0

@@ -95,7 +95,6 @@ test(
 explorer_test = executable(
   'explorer_test', 'explorer/explorer_main.cc', 'explorer/fingerprint.cc', 'explorer/history.cc',
   'explorer/machine.cc', 'explorer/memo.cc', 'explorer/schedule.cc',
-  cpp_args : '-fno-access-control',  # fingerprint.cc looks inside a node
   include_directories : root_inc,
   dependencies : [raft_testing_dep, boost_dep, jemalloc_dep],
 )

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <ostream>
 
-#include "server/raft/conf_changer.h"
+#include "server/raft/configuration.h"
 #include "server/raft/describe.h"
 #include "tests/sim/failure.h"
 

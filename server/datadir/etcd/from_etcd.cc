@@ -22,7 +22,7 @@
 #include "server/datadir/snapshot/read_bucket.h"
 #include "server/lease/record.h"
 #include "server/membership/member_json.h"
-#include "server/raft/conf_changer.h"
+#include "server/raft/configuration.h"
 #include "server/replica/apply/conf_state_json.h"
 #include "server/wal/writer.h"
 

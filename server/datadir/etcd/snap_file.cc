@@ -7,7 +7,7 @@
 #include "common/wire.h"
 #include "proto/raft.pb.h"
 #include "server/datadir/etcd/records.h"
-#include "server/raft/conf_changer.h"
+#include "server/raft/configuration.h"
 
 namespace quorate::datadir::etcd {
 namespace {
@@ -56,10 +56,11 @@ Result<SnapFile> parse_snap_file(std::string_view bytes) {
   for (const std::uint64_t id : meta.conf_state().voters()) conf.voters.emplace_back(id);
   for (const std::uint64_t id : meta.conf_state().learners()) conf.learners.emplace_back(id);
   conf = raft::sorted(std::move(conf));
-  // etcd never enters a joint configuration.
-  if (!raft::check_conf(conf) || meta.conf_state().voters_outgoing_size() > 0) {
-    return Error{Code::data_loss, "its member list is invalid"};
+  if (meta.conf_state().voters_outgoing_size() > 0) {
+    return Error{Code::data_loss,
+                 "its member list is invalid: " + std::string{raft::kJointRefusal}};
   }
+  if (!raft::check_conf(conf)) return Error{Code::data_loss, "its member list is invalid"};
   return SnapFile{{Index{meta.index()}, Term{meta.term()}, std::move(conf)}, document->bytes};
 }
 

@@ -31,7 +31,7 @@
 #include "server/datadir/new_directory.h"
 #include "server/datadir/roster.h"
 #include "server/datadir/snapshot/snapshot_receiver.h"
-#include "server/raft/conf_changer.h"
+#include "server/raft/configuration.h"
 #include "server/replica/apply/conf_state_json.h"
 #include "server/v2store/document/document.h"
 #include "server/v2store/stored_node.h"

@@ -9,7 +9,7 @@
 #include "proto/raft.pb.h"
 #include "proto/raft_internal.pb.h"
 #include "server/membership/member_json.h"
-#include "server/raft/conf_changer.h"
+#include "server/raft/configuration.h"
 #include "server/v2store/document/document.h"
 
 namespace quorate::datadir::etcd {
@@ -144,7 +144,7 @@ void V2Replay::apply_change(raftpb::ConfChange change) {
       change.set_context(membership::to_json(*parsed));
     }
   }
-  auto next = raft::ConfChanger{conf_}.change(replica::to_raft_change(change));
+  auto next = raft::changed(conf_, replica::to_raft_change(change));
   if (next && offline_.machine.change_members(change)) conf_ = std::move(*next);
 }
 

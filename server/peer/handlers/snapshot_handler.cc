@@ -10,6 +10,7 @@
 #include "server/peer/handlers/respond.h"
 #include "server/peer/transfer_count.h"
 #include "server/peer/wire/message_codec.h"
+#include "server/raft/configuration.h"
 
 namespace quorate::peer {
 namespace {
@@ -69,6 +70,10 @@ class SnapshotHandler final : public net::Responder {
     message_ = *std::move(parsed->message);
     if (transport_.is_removed(message_.from)) {
       fail(403, "cannot process message from removed member");
+      return false;
+    }
+    if (raft::is_joint(message_.snapshot->conf)) {
+      fail(400, "cannot use the snapshot: " + std::string{raft::kJointRefusal});
       return false;
     }
     count_.emplace(context().metrics, TransferCount::Direction::receive, message_.from);

@@ -283,8 +283,7 @@ bool decode_change(const raft::Entry& entry, raftpb::ConfChange& change) {
 }
 
 raft::ConfChange to_raft_change(const raftpb::ConfChange& change) {
-  return {raft::ConfTransition::automatic,
-          {{raft_type_of(change.type()), MemberId{change.node_id()}}}};
+  return {raft_type_of(change.type()), MemberId{change.node_id()}};
 }
 
 }  // namespace quorate::replica

@@ -6,47 +6,131 @@
 #include "server/raft/state.h"
 #include "tests/sim/explorer/hash.h"
 
+namespace quorate::raft {
+
+// A structured binding must name every field. So a new field stops the build until it is hashed
+// here, or is left out on purpose. The fields "of this step" are empty between two steps.
+class Fingerprint : public sim::explorer::BasicHash<Fingerprint> {
+ public:
+  explicit Fingerprint(const Node& node) : core_{node.state_->core} {
+    [[maybe_unused]] const auto& [core, role, told] = *node.state_;
+    add(core, role);
+  }
+
+  static Node copy_of(const Node& node) {
+    static Node hollow{{.id = MemberId{1}}, Rng{0}, {}};  // only the first copy discards a state
+    Node copy{std::move(hollow)};
+    copy.state_ = std::make_unique<Node::State>(*node.state_);
+    copy.state_->core.rng = sim::explorer::rng_of(node.id(), node.term());
+    return copy;
+  }
+
+  using BasicHash::take;
+
+  // Deadlines and writes count from now, so that the same state at another time hashes alike.
+  void take(Deadline deadline) { add(std::max(deadline, core_.now).value() - core_.now.value()); }
+  void take(PersistId id) { add(id.value() - core_.writes.completed().value()); }
+
+  void take(const Core& core) {
+    [[maybe_unused]] const auto& [config, rng, now, successor_expected, term, vote, commit, log,
+                                  conf, shared_log, questions, writes, saved, saved_index,
+                                  unsaved_snapshot, must_save_commit, new_promises, promises,
+                                  applying, applied, awaits_conf, actions] = core;
+    add(successor_expected, term, vote, commit, log.stored_start(), log.start_index(),
+        log.entries(), conf, shared_log, questions, writes, saved, promises, applying, applied,
+        awaits_conf);
+  }
+  void take(const Core::Promise& promise) {
+    const auto& [write, message] = promise;
+    add(write, message);
+  }
+  void take(const PendingWrites& pending) {
+    [[maybe_unused]] const auto& [durable, hard_state, newest, completed, writes] = pending;
+    add(durable, hard_state.term, hard_state.vote, newest);
+    for (const auto& [last, its_hard_state] : writes) add(last, its_hard_state);
+  }
+  // Terms only rise, so it matters only whether these two are the current one.
+  void take(const SharedLog& shared_log) {
+    const auto& [compared_term, founding_term] = shared_log;
+    add(compared_term == core_.term, founding_term.has_value(), founding_term == core_.term);
+  }
+  void take(const Question& question) {
+    const auto& [context, commit] = question;
+    add(context, commit);
+  }
+
+  void take(const Follower& follower) {
+    const auto& [leader, timeout_ticks, timeout, silence, failover, poll, refused, gate] = follower;
+    const auto& [is_open, waiting] = gate;
+    add(leader, timeout_ticks, timeout, silence, failover, poll, refused, is_open, waiting);
+  }
+  void take(const Follower::Refused& refused) {
+    const auto& [previous, leader_commit] = refused;
+    add(previous, leader_commit);
+  }
+  void take(const Failover& failover) {
+    const auto& [leader, is_leader_gone, round, yield, wait, gone, grants] = failover;
+    add(leader, is_leader_gone, round, yield, wait, gone, grants);
+  }
+  void take(const Ballot& ballot) {
+    const auto& [awaited, grants] = ballot;
+    add(awaited, grants);
+  }
+  // The cause is only reported to the caller.
+  void take(const Candidate& candidate) {
+    [[maybe_unused]] const auto& [cause, ballot, timeout] = candidate;
+    add(ballot, timeout);
+  }
+
+  void take(const Leader& leader) {
+    [[maybe_unused]] const auto& [cause, first_index, last_change, is_voter, has_news,
+                                  backlog_bytes, next_heartbeat, next_quorum_check, peers, reads,
+                                  transfer] = leader;
+    add(first_index, std::max(last_change, core_.applied), is_voter, backlog_bytes, next_heartbeat,
+        next_quorum_check, peers, reads, transfer);
+  }
+  void take(const Leader::Peer& peer) {
+    const auto& [replication, is_voter, is_active, round, next_prompt] = peer;
+    [[maybe_unused]] const auto& [follower, match, position, told_commit, is_prompted, state] =
+        replication;
+    add(is_voter, is_active, round, next_prompt, follower, match, position, told_commit, state);
+  }
+  void take(const Leader::Transfer& transfer) {
+    const auto& [successor, deadline, is_ordered] = transfer;
+    add(successor, deadline, is_ordered);
+  }
+  void take(const Replication::Probing& probing) {
+    const auto& [is_waiting] = probing;
+    add(is_waiting);
+  }
+  void take(const Replication::Streaming& streaming) {
+    const auto& [window, window_bytes, is_fetching, fetched] = streaming;
+    add(window.size(), window_bytes, is_fetching, fetched);
+    for (const auto& [last, bytes] : window) add(last, bytes);
+  }
+  void take(const Replication::Snapshotting&) {
+    static_assert(std::is_empty_v<Replication::Snapshotting>);
+  }
+  void take(const ReadRounds& rounds) {
+    const auto& [floor, newest, reads] = rounds;
+    add(floor, newest, reads.size());
+    for (const auto& [client, context, index, round] : reads) add(client, context, index, round);
+  }
+
+ private:
+  const Core& core_;
+};
+
+}  // namespace quorate::raft
+
 namespace quorate::sim::explorer {
 
 raft::Node copy_of(const raft::Node& node) {
-  static raft::Node hollow{{.id = MemberId{1}}, Rng{0}, {}};
-  raft::Node copy{std::move(hollow)};
-  copy.state_ = std::make_unique<raft::Node::State>(*node.state_);
-  copy.state_->rng = rng_of(node.id(), node.term());
-  return copy;
+  return raft::Fingerprint::copy_of(node);
 }
 
 std::uint64_t fingerprint_of(const raft::Node& node) {
-  const raft::Node::State& s = *node.state_;
-  Hash h;
-  h.add(s.term, s.vote, s.commit, s.log.start_index(), s.log.stored_start(), s.log.entries(),
-        s.role, s.leader, std::min(s.election_elapsed, s.election_timeout), s.heartbeat_elapsed,
-        s.election_timeout, s.expecting_ticks, s.tracker.conf(), s.tracker.votes_.size());
-  for (const raft::Vote& vote : s.tracker.votes_) h.add(vote.member, vote.is_granted);
-  for (const auto& peer : s.tracker.peers()) {
-    if (s.role != raft::Role::leader) break;
-    const raft::Progress& p = peer.progress;
-    h.add(peer.may_resend, p.state_, p.match_, p.next_, p.sent_commit_, p.pending_snapshot_,
-          p.is_flow_paused_, p.is_recently_active_, p.is_fetching_, p.inflight_count());
-    for (const auto& sent : p.inflights_.messages_) h.add(sent.last_index);
-  }
-  const auto& f = s.failover;
-  h.add(f.is_leader_gone, f.silent_ticks, f.round_ticks, f.yield_ticks, f.has_waited, f.gone);
-  for (const raft::Vote& vote : f.grants) h.add(vote.member);
-  h.add(s.compared_term == s.term, s.shares_log, s.early_response, s.questions.size());
-  for (const auto& question : s.questions) h.add(question.context, question.commit);
-  h.add(s.transferee, s.pending_conf_index, s.reads.taken_, s.reads.size(), s.early_reads.size());
-  for (const auto& read : s.reads.reads_) h.add(read.from, read.context, read.index);
-  for (const auto& read : s.early_reads) h.add(read.from, read.context);
-  for (const raft::Ack& ack : s.reads.acks_) h.add(ack.member, ack.position);
-  h.add(s.writes.durable(), s.saved_hard_state, s.applying, s.applied, s.conf_awaited);
-  for (const auto& write : s.writes.writes_) h.add(write.last);
-  for (const auto& held : s.held) {
-    h.add(held.after.value() - s.writes.completed().value(), held.message);
-  }
-  h.add(s.is_founding, s.is_founding && s.first_term == s.term);
-  if (s.refused) h.add(s.refused->previous, s.refused->leader_commit);
-  return h.value();
+  return raft::Fingerprint{node}.value();
 }
 
 }  // namespace quorate::sim::explorer

@@ -22,9 +22,8 @@ raft::Node started(const raft::Config& config, const raft::testing::DurableLog& 
 }
 
 raft::Event proposal_to(raft::ConfChangeType type, MemberId member) {
-  return raft::Proposed{
-      {{raft::EntryType::conf_change,
-        SharedBytes{raft::testing::to_text(raft::ConfChange{{}, {{type, member}}})}}}};
+  return raft::Proposed{{{raft::EntryType::conf_change,
+                          SharedBytes{raft::testing::to_text(raft::ConfChange{type, member})}}}};
 }
 
 }  // namespace
@@ -157,8 +156,7 @@ raft::Event Machine::apply_waiting() {
   }
   if (entries.back().type == raft::EntryType::normal) return raft::Applied{backend.applied};
   const raft::ConfChange change = raft::testing::conf_change_from(entries.back().data.view());
-  return raft::ConfApplied{backend.applied,
-                           node.can_apply(change) ? change : raft::ConfChange{{}, {{}}}};
+  return raft::ConfApplied{backend.applied, node.can_apply(change) ? change : raft::ConfChange{}};
 }
 
 raft::Event Machine::complete_fetch() {

@@ -40,7 +40,7 @@ Machine first_machine(std::string_view start, MemberId id) {
   if (start == "founding") {
     for (const MemberId member : {n1, n2, n3}) {
       const raft::Proposal add =
-          raft::testing::proposal_of({{}, {{raft::ConfChangeType::add_voter, member}}});
+          raft::testing::proposal_of({raft::ConfChangeType::add_voter, member});
       disk.entries.push_back({Term{1}, disk.last_index().next(), add.type, add.data});
     }
     disk.hard_state = {Term{1}, MemberId{}, disk.last_index()};

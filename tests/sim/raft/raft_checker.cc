@@ -130,11 +130,10 @@ bool RaftChecker::is_on_quorum(const raft::ConfState& conf, Index index, Term te
     const Member* member = find_(id);
     return member != nullptr && member->holds_durably(index, term);
   };
-  return is_majority(conf.voters, has_it) &&
-         (conf.voters_outgoing.empty() || is_majority(conf.voters_outgoing, has_it));
+  return is_majority(conf.voters, has_it);
 }
 
-// A leader commits what a quorum holds on disk (thesis §3.8, §4.3). If several steps are checked at
+// A leader commits what a quorum holds on disk (thesis §3.8). If several steps are checked at
 // once, the quorum may be of the previous configuration, which the committed entries changed.
 void RaftChecker::check_replicas(const raft::Node& node, const raft::ConfState& conf_before) {
   const Index index = node.commit_index();

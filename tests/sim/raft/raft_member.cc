@@ -24,7 +24,7 @@ raft::testing::DurableLog log_of(const std::vector<MemberId>& initial_members) {
   if (initial_members.empty()) return log;
   for (const MemberId initial_member : initial_members) {
     const Index index = log.last_index().next();
-    const raft::ConfChange change{{}, {{raft::ConfChangeType::add_voter, initial_member}}};
+    const raft::ConfChange change{raft::ConfChangeType::add_voter, initial_member};
     const raft::Proposal proposal = raft::testing::proposal_of(change);
     log.entries.push_back({Term{1}, index, proposal.type, proposal.data});
   }
@@ -279,7 +279,7 @@ void RaftMember::apply(const raft::Entry& entry) {
 void RaftMember::apply_conf(const raft::Entry& entry) {
   raft::ConfChange change = raft::testing::conf_change_from(entry.data.view());
   // A change that is not possible any more is refused, by all members alike.
-  if (!life_->node.can_apply(change)) change = {{}, {raft::ConfChangeSingle{}}};
+  if (!life_->node.can_apply(change)) change = {};
   const Index index = entry.index;
   const raft::Actions actions = life_->node.step(raft::ConfApplied{index, change});
   life_->state.conf = life_->node.conf_state();

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "server/raft/conf_changer.h"
+#include "server/raft/configuration.h"
 #include "server/raft/describe.h"
 #include "tests/sim/failure.h"
 #include "tests/unit/raft/conf_change_text.h"
@@ -110,27 +110,15 @@ void RaftSimulation::change_members() {
 
 raft::ConfChange RaftSimulation::random_change(const raft::ConfState& conf) {
   Rng& rng = world().rng;
-  raft::ConfChange change;
-  if (raft::is_joint(conf)) return change;  // an empty change leaves the joint configuration
-  change.transition = static_cast<raft::ConfTransition>(rng.below(3));
-  const std::uint64_t count = rng.chance(1, 3) ? 1 + rng.below(3) : 1;
-  for (std::uint64_t i = 0; i < count; ++i) {
-    raft::ConfChangeSingle single;
-    const bool is_new = rng.chance(1, 2) && raft::all_members(conf).size() < kVotersMax;
-    if (is_new) {
-      single = {
-          rng.chance(1, 2) ? raft::ConfChangeType::add_learner : raft::ConfChangeType::add_voter,
-          newest_member().next()};
-      add_member(single.member, {});
-    } else {
-      // Ids are never reused, so choose among the current members.
-      const std::vector<MemberId> members = raft::all_members(conf);
-      single = {static_cast<raft::ConfChangeType>(rng.below(4)),
-                members[rng.below(members.size())]};
-    }
-    change.changes.push_back(single);
+  const std::vector<MemberId> members = raft::all_members(conf);
+  if (rng.chance(1, 2) && members.size() < kVotersMax) {
+    const MemberId id = newest_member().next();
+    add_member(id, {});
+    using enum raft::ConfChangeType;
+    return {rng.chance(1, 2) ? add_learner : add_voter, id};
   }
-  return change;
+  // Ids are never reused, so choose among the current members.
+  return {static_cast<raft::ConfChangeType>(rng.below(4)), members[rng.below(members.size())]};
 }
 
 }  // namespace quorate::sim

@@ -70,7 +70,7 @@ class RaftMember {
       if (entry.type == raft::EntryType::normal) {
         events_.push_back(raft::Applied{entry.index});
       } else {
-        events_.push_back(raft::ConfApplied{entry.index, {{}, {raft::ConfChangeSingle{}}}});
+        events_.push_back(raft::ConfApplied{entry.index, {}});
       }
       applied_.push_back(std::move(entry));
     }

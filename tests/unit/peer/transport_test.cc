@@ -246,6 +246,20 @@ TEST_CASE("a snapshot reaches a member at the pace of its disk") {
   CHECK(told->snapshot == a.snapshots.place);
 }
 
+TEST_CASE("a snapshot with a joint configuration is refused before its data is stored") {
+  LocalLoop loop;
+  const Town town{{0xa, 0xb}};
+  PeerHost a{loop, town, kA};
+  PeerHost b{loop, town, kB};
+  a.snapshots.place = {Index{90}, Term{2}, {.voters = {kA, kB}, .voters_outgoing = {kA}}};
+  a.snapshots.image = "state";
+  a.send({.type = MessageType::snapshot, .to = kB, .term = Term{2}});
+  REQUIRE(loop.run_until([&] { return !a.reported.empty(); }));
+  CHECK(a.reported.front() == std::pair{kB, false});
+  CHECK(b.snapshots.received.empty());
+  CHECK(std::ranges::count(b.received, MessageType::snapshot, &raft::Message::type) == 0);
+}
+
 TEST_CASE("members with the same table format send the table, and all others etcd's file") {
   const auto form_between = [](const std::string& sender, const std::string& receiver) {
     LocalLoop loop;

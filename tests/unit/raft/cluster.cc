@@ -6,7 +6,7 @@
 #include <doctest/doctest.h>
 
 #include "common/ensure.h"
-#include "server/raft/conf_changer.h"
+#include "server/raft/configuration.h"
 #include "server/raft/describe.h"
 #include "tests/unit/raft/conf_change_text.h"
 
@@ -168,7 +168,7 @@ void Cluster::apply(MemberId id) {
       continue;
     }
     ConfChange change = conf_change_from(entry.data.view());
-    if (!member.node->can_apply(change)) change = {{}, {ConfChangeSingle{}}};
+    if (!member.node->can_apply(change)) change = {};
     step(id, ConfApplied{entry.index, change});
     member.conf = member.node->conf_state();
     trace(raft::to_text(id) + " conf " + raft::to_text(member.conf));

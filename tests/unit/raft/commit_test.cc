@@ -64,6 +64,31 @@ TEST_CASE("an entry of an older term does not commit by its number of replicas (
   CHECK(cluster.node(n1).commit_index() == Index{3});
 }
 
+TEST_CASE("the commit index is the highest one that a majority of the voters holds (Raft §5.3)") {
+  // Each combination of three matches, for two to five voters. The other members are learners.
+  const std::vector<MemberId> all{n1, n2, n3, n4, n5};
+  for (long voters = 2; voters <= 5; ++voters) {
+    for (unsigned combination = 0; combination < 81; ++combination) {
+      Cluster::Options options;
+      options.conf = {{all.begin(), all.begin() + voters}, {all.begin() + voters, all.end()}};
+      Cluster cluster{options};
+      cluster.elect(n1);
+      cluster.propose(n1, {"a", "b"});
+      std::vector<Index> matches{Index{3}};
+      for (unsigned digits = combination; matches.size() < all.size(); digits /= 3) {
+        matches.emplace_back(1 + digits % 3);
+        cluster.step(n1, Received{{.type = MessageType::append_response,
+                                   .to = n1,
+                                   .from = MemberId{matches.size()},
+                                   .term = Term{1},
+                                   .index = matches.back()}});
+      }
+      std::sort(matches.begin(), matches.begin() + voters, std::greater{});
+      CHECK(cluster.node(n1).commit_index() == matches.begin()[voters / 2]);
+    }
+  }
+}
+
 TEST_CASE("an uncommitted entry may still be overwritten by a later leader (figure 8 d)") {
   Cluster cluster = five_with({{1, 2}, {1, 2}, {1, 2}, {1}, {1, 3}}, 4);
   cluster.isolate(n1);

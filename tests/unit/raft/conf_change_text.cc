@@ -17,59 +17,30 @@ constexpr std::array<std::pair<std::string_view, ConfChangeType>, 4> kVerbs{{
     {"update ", ConfChangeType::update},
 }};
 
-constexpr std::array<std::pair<std::string_view, ConfTransition>, 2> kTransitions{{
-    {"joint ", ConfTransition::joint_implicit},
-    {"explicit ", ConfTransition::joint_explicit},
-}};
-
 bool take(std::string_view& text, std::string_view prefix) {
   if (!text.starts_with(prefix)) return false;
   text.remove_prefix(prefix.size());
   return true;
 }
 
-ConfChangeSingle single_from(std::string_view text) {
+}  // namespace
+
+std::string to_text(const ConfChange& change) {
+  for (const auto& [verb, type] : kVerbs) {
+    if (change.type == type) return std::string{verb} + raft::to_text(change.member);
+  }
+  ensure_failed("a type of kVerbs", __FILE__, __LINE__);
+}
+
+ConfChange conf_change_from(std::string_view text) {
   for (const auto& [verb, type] : kVerbs) {
     if (take(text, verb)) return {type, member_from(text)};
   }
   ensure_failed("a verb of kVerbs", __FILE__, __LINE__);
 }
 
-}  // namespace
-
-std::string to_text(const ConfChange& change) {
-  std::string text;
-  for (const auto& [word, transition] : kTransitions) {
-    if (change.transition == transition) text = word;
-  }
-  for (std::size_t i = 0; i < change.changes.size(); ++i) {
-    if (i > 0) text += ", ";
-    for (const auto& [verb, type] : kVerbs) {
-      if (change.changes[i].type == type) text += verb;
-    }
-    text += raft::to_text(change.changes[i].member);
-  }
-  return text;
-}
-
-ConfChange conf_change_from(std::string_view text) {
-  ConfChange change;
-  for (const auto& [word, transition] : kTransitions) {
-    if (take(text, word)) change.transition = transition;
-  }
-  while (!text.empty()) {
-    const std::string_view single = text.substr(0, text.find(','));
-    change.changes.push_back(single_from(single));
-    text.remove_prefix(single.size());
-    take(text, ", ");
-  }
-  return change;
-}
-
 Proposal proposal_of(const ConfChange& change) {
-  const bool is_old = change.transition == ConfTransition::automatic && change.changes.size() == 1;
-  return {is_old ? EntryType::conf_change : EntryType::conf_change_v2,
-          SharedBytes{to_text(change)}};
+  return {EntryType::conf_change, SharedBytes{to_text(change)}};
 }
 
 MemberId member_from(std::string_view text) {

@@ -1,4 +1,4 @@
-// Configuration changes as entries of tests carry them: "add n4", "joint add n4, remove n1".
+// Configuration changes as entries of tests carry them: "add n4", "remove n1".
 #pragma once
 
 #include <string>
@@ -8,12 +8,10 @@
 
 namespace quorate::raft::testing {
 
-// Verbs: add, learner, remove, update. The prefix chooses the transition: none (automatic), "joint"
-// (left automatically) or "explicit" (left on request). Empty text leaves the joint configuration.
+// Verbs: add, learner, remove, update.
 [[nodiscard]] std::string to_text(const ConfChange& change);
 // Requires: the text has the form that to_text() writes.
 [[nodiscard]] ConfChange conf_change_from(std::string_view text);
-// Uses the entry type that etcd would: the old one if it can express the change.
 [[nodiscard]] Proposal proposal_of(const ConfChange& change);
 
 [[nodiscard]] MemberId member_from(std::string_view text);  // n2, hex as in describe.h

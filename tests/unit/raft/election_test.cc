@@ -91,33 +91,33 @@ TEST_CASE("a candidate whose election comes to nothing begins another (Raft §5.
   CHECK(ticks < 20);
 }
 
-TEST_CASE("a majority of votes elects, a majority against ends it (Raft §5.2)") {
-  struct Case {
-    std::vector<MemberId> voters;
-    std::vector<bool> responses;  // of n2, n3, ...: true = granted
-    Role role;
-  };
-  const std::vector<Case> cases{
-      {{n1}, {}, Role::leader},
-      {kAll, {}, Role::candidate},
-      {kAll, {true}, Role::leader},
-      {kAll, {false}, Role::candidate},
-      {kAll, {false, false}, Role::follower},
-      {kFive, {true}, Role::candidate},
-      {kFive, {true, true}, Role::leader},
-      {kFive, {false, false, true}, Role::candidate},
-      {kFive, {false, false, false}, Role::follower},
-      {kFive, {false, false, true, true}, Role::leader},
-  };
-  for (const Case& one : cases) {
-    Cluster cluster{paper(one.voters)};
-    cluster.campaign(n1);
-    for (std::size_t i = 0; i < one.responses.size(); ++i) {
-      cluster.step(n1, granted(MemberId{i + 2}, 1, !one.responses[i]));
+TEST_CASE("a majority of votes elects, and an election ends once it cannot be won (Raft §5.2)") {
+  // Each order of grants and refusals, for one to five voters.
+  for (unsigned size = 1; size <= kFive.size(); ++size) {
+    for (unsigned refusals = 0; refusals < 1U << (size - 1); ++refusals) {
+      Cluster cluster{paper({kFive.begin(), kFive.begin() + size})};
+      cluster.campaign(n1);
+      unsigned yes = 1;
+      unsigned no = 0;
+      while (2 * yes <= size && 2 * no < size) {
+        CHECK(cluster.node(n1).role() == Role::candidate);
+        const bool refuses = (refusals >> (yes + no - 1) & 1) != 0;
+        ++(refuses ? no : yes);
+        cluster.step(n1, granted(MemberId{yes + no}, 1, refuses));
+      }
+      CHECK(cluster.node(n1).role() == (2 * yes > size ? Role::leader : Role::follower));
+      CHECK(cluster.node(n1).term() == Term{1});
     }
-    CHECK(cluster.node(n1).role() == one.role);
-    CHECK(cluster.node(n1).term() == Term{1});
   }
+}
+
+TEST_CASE("a learner's vote does not count (thesis §4.2.1)") {
+  Cluster::Options options = paper({n1, n2});
+  options.conf.learners = {n3};
+  Cluster cluster{options};
+  cluster.campaign(n1);
+  cluster.step(n1, granted(n3, 1));
+  CHECK(cluster.node(n1).role() == Role::candidate);
 }
 
 TEST_CASE("the same vote twice counts once") {
@@ -194,23 +194,18 @@ TEST_CASE("a split vote is resolved by chance, in a few terms (Raft §5.2)") {
 }
 
 TEST_CASE("votes go only to logs at least as complete as one's own (Raft §5.4.1)") {
-  struct Case {
-    std::vector<std::uint64_t> own;
-    std::uint64_t last;
-    std::uint64_t last_term;
-    bool is_granted;
+  // The later last term wins, and of equal ones the greater length (thesis §3.6.1).
+  const auto rank = [](const std::vector<std::uint64_t>& log) {
+    return std::pair{log.empty() ? 0 : log.back(), log.size()};
   };
-  const std::vector<Case> cases{
-      {{1}, 1, 1, true},  {{1}, 2, 1, true},  {{1, 1}, 1, 1, false},
-      {{1}, 1, 2, true},  {{1}, 2, 2, true},  {{1, 1}, 1, 2, true},
-      {{2}, 1, 1, false}, {{2}, 2, 1, false}, {{1, 2}, 9, 1, false},
-  };
-  for (const Case& one : cases) {
-    Cluster cluster{paper({n2, n3})};
-    cluster.add(n1, disk_with(one.own, 2), {.voters = kAll});
-    cluster.step(n1, Received{vote_request(n2, 3, one.last, one.last_term)});
-    const std::vector<Message> sent = cluster.take_network();
-    CHECK(only(sent, MessageType::vote_response)->reject != one.is_granted);
+  for (const auto& own : all_logs(3, 3)) {
+    for (const auto& theirs : all_logs(3, 3)) {
+      Cluster cluster{paper({n2, n3})};
+      cluster.add(n1, disk_with(own, 3), {.voters = kAll});
+      cluster.step(n1, Received{vote_request(n2, 4, theirs.size(), rank(theirs).first)});
+      const std::vector<Message> sent = cluster.take_network();
+      CHECK(only(sent, MessageType::vote_response)->reject == (rank(theirs) < rank(own)));
+    }
   }
 }
 

@@ -1,4 +1,4 @@
-// Elections after a majority has lost the leader: see server/raft/failover.cc.
+// Elections after a majority has lost the leader: see server/raft/failover.h.
 #include <doctest/doctest.h>
 
 #include "tests/unit/raft/cluster.h"

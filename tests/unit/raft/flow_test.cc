@@ -141,6 +141,33 @@ TEST_CASE("after a loss reported by the network the follower is probed, one appe
   CHECK(cluster.node(n1).progress().at(1).state == ProgressState::replicate);
 }
 
+TEST_CASE("late responses and reports do not interrupt the stream of appends") {
+  Cluster cluster = elected_with({});
+  cluster.propose(n1, {"a", "b"});
+  cluster.stabilize();
+  Received refused = acknowledged(n2, 2);
+  refused.message.reject = true;
+  for (const Event& late :
+       {Event{acknowledged(n2, 2)}, Event{refused}, Event{SnapshotReported{n2, true}},
+        Event{SnapshotReported{n2, false}}}) {
+    CHECK(cluster.step(n1, late).send.empty());
+    CHECK(cluster.node(n1).progress().at(1).state == ProgressState::replicate);
+    CHECK(cluster.node(n1).progress().at(1).match == Index{3});
+  }
+}
+
+TEST_CASE("the refusals of all appends in flight cause one probe") {
+  Cluster cluster = elected_with({});
+  cluster.propose(n1, {"lost"});
+  cluster.take_network();
+  for (int i = 0; i < 5; ++i) cluster.propose(n1, {"x"});
+  cluster.deliver(Cluster::to(n2));
+  cluster.deliver(Cluster::to(n1));
+  const std::vector<Message> appends = appends_to(cluster, n2);
+  REQUIRE(appends.size() == 1);
+  CHECK(appends[0].entries.size() == 6);
+}
+
 TEST_CASE("a follower that lacks nothing does not stay in probing") {
   Cluster cluster = elected_with({});
   cluster.stabilize();

@@ -37,6 +37,20 @@ inline std::vector<Entry> entries_after(std::uint64_t previous,
   return entries;
 }
 
+// The terms of all logs with at most so many entries, and with terms from 1 to `term_max`.
+inline std::vector<std::vector<std::uint64_t>> all_logs(std::size_t size_max,
+                                                        std::uint64_t term_max) {
+  std::vector<std::vector<std::uint64_t>> logs(1);
+  for (std::size_t i = 0; i < logs.size() && logs[i].size() < size_max; ++i) {
+    for (std::uint64_t term = logs[i].empty() ? 1 : logs[i].back(); term <= term_max; ++term) {
+      std::vector<std::uint64_t> longer = logs[i];
+      longer.push_back(term);
+      logs.push_back(std::move(longer));
+    }
+  }
+  return logs;
+}
+
 // The only message of this type; null unless there is exactly one.
 inline const Message* only(const std::vector<Message>& messages, MessageType type) {
   const auto is_it = [type](const Message& message) { return message.type == type; };

@@ -162,7 +162,6 @@ TEST_CASE("the effect of a conf change can be checked before it is applied") {
   Cluster cluster = elected_late(1);
   CHECK(cluster.node(n1).can_apply(conf_change_from("add n2")).has_value());
   CHECK_FALSE(cluster.node(n1).can_apply(conf_change_from("remove n1")).has_value());
-  CHECK_FALSE(cluster.node(n1).can_apply(conf_change_from("")).has_value());
 }
 
 TEST_CASE("removing a voter that is away makes a quorum of the rest (Raft §6)") {
@@ -285,113 +284,21 @@ TEST_CASE("the messages of a removed member change nothing (thesis §4.2.3)") {
   CHECK(cluster.node(n1).term() == Term{2});
 }
 
-TEST_CASE("a joint configuration decides with both majorities (thesis §4.3)") {
-  Cluster cluster = elected_late(3);
-  cluster.add(n4);
-  cluster.add(n5);
-  cluster.change(n1, "explicit add n4, add n5, remove n2, remove n3");
-  cluster.stabilize({n1, n2, n3});
-  REQUIRE(conf(cluster, n1) == "(n1 n4 n5)&(n1 n2 n3)");
-  cluster.stabilize();
-  REQUIRE(conf(cluster, n4) == "(n1 n4 n5)&(n1 n2 n3)");
-  const Index before = cluster.node(n1).commit_index();
-
-  SUBCASE("the old half alone does not commit") {
-    cluster.isolate(n4);
-    cluster.isolate(n5);
-    cluster.propose(n1, {"x"});
+TEST_CASE("a proposal of joint consensus becomes an empty entry") {
+  for (const char* data : {"", "several changes"}) {
+    Cluster cluster = elected_late();
+    cluster.step(n1, Proposed{{{EntryType::conf_change_v2, SharedBytes{data}}}});
     cluster.stabilize();
-    CHECK(cluster.node(n1).commit_index() == before);
-  }
-  SUBCASE("the new half alone does not commit") {
-    cluster.isolate(n2);
-    cluster.isolate(n3);
-    cluster.propose(n1, {"x"});
-    cluster.stabilize();
-    CHECK(cluster.node(n1).commit_index() == before);
-  }
-  SUBCASE("the leader commits with one member of each half") {
-    cluster.isolate(n2);
-    cluster.isolate(n5);
-    cluster.propose(n1, {"x"});
-    cluster.stabilize();
-    CHECK(cluster.node(n1).commit_index() > before);
-  }
-  SUBCASE("other changes wait until the joint configuration ends") {
-    cluster.change(n1, "learner n3");
-    cluster.stabilize();
-    CHECK(conf(cluster, n1) == "(n1 n4 n5)&(n1 n2 n3)");
-    cluster.change(n1, "");
-    cluster.stabilize();
-    CHECK(conf(cluster, n1) == "(n1 n4 n5)");
-    CHECK(conf(cluster, n4) == "(n1 n4 n5)");
+    CHECK(cluster.disk(n2).entries.back() == Entry{Term{2}, Index{12}});
+    CHECK(conf(cluster, n2) == "(n1 n2 n3)");
   }
 }
 
-TEST_CASE("a proposal to leave a configuration that is not joint becomes an empty entry") {
+TEST_CASE("a demoted voter does not campaign") {
   Cluster cluster = elected_late();
-  cluster.change(n1, "");
+  cluster.change(n1, "learner n3");
   cluster.stabilize();
-  CHECK(cluster.disk(n2).entries.back().type == EntryType::normal);
-  CHECK(conf(cluster, n2) == "(n1 n2 n3)");
-}
-
-TEST_CASE("the leader leaves an auto-leave joint configuration (thesis §4.3)") {
-  Cluster cluster = elected_late();
-  cluster.add(n4);
-  cluster.change(n1, "joint add n4, remove n3");
-  cluster.stabilize();
-  CHECK(conf(cluster, n1) == "(n1 n2 n4)");
-  CHECK(conf(cluster, n4) == "(n1 n2 n4)");
-}
-
-TEST_CASE("the next leader leaves the joint configuration if the first is lost (thesis §4.3)") {
-  Cluster cluster = elected_late();
-  cluster.add(n4);
-  cluster.change(n1, "joint add n4");
-  // n1 commits the change and is cut off before it can propose to leave.
-  cluster.deliver([](const Message& message) { return message.to != n1; });
-  cluster.deliver(Cluster::to(n1));
-  REQUIRE(conf(cluster, n1) == "(n1 n2 n3 n4)&(n1 n2 n3) auto_leave");
-  cluster.drop(Cluster::any());
-  cluster.isolate(n1);
-  for (const MemberId id : {n3, n4}) cluster.tick(id, 10);
-  cluster.drop(Cluster::any());
-  cluster.campaign(n2);
-  cluster.stabilize({n2, n3, n4});
-  for (int i = 0; i < 3; ++i) {
-    cluster.tick(n2);
-    cluster.stabilize({n2, n3, n4});
-  }
-  CHECK(conf(cluster, n2) == "(n1 n2 n3 n4)");
-}
-
-TEST_CASE("the automatic leave waits for the end of a failing leadership transfer") {
-  Cluster cluster = elected_late();
-  cluster.add(n4);
-  cluster.isolate(n3);
-  cluster.hold_apply(n1);
-  cluster.change(n1, "joint add n4");
-  cluster.stabilize({n1, n2});
-  cluster.step(n1, TransferAsked{n3});
-  cluster.apply(n1);
-  REQUIRE(conf(cluster, n1) == "(n1 n2 n3 n4)&(n1 n2 n3) auto_leave");
-  for (int i = 0; i < 15; ++i) {
-    cluster.tick(n1);
-    cluster.stabilize({n1, n2, n4});
-    cluster.apply(n1);
-  }
-  CHECK(conf(cluster, n1) == "(n1 n2 n3 n4)");
-}
-
-TEST_CASE("a voter that a joint configuration demotes votes until that configuration ends") {
-  Cluster cluster = elected_late();
-  cluster.change(n1, "explicit learner n3, learner n4");
-  cluster.stabilize();
-  CHECK(conf(cluster, n3) == "(n1 n2)&(n1 n2 n3) learners(n4) learners_next(n3)");
-  cluster.change(n1, "");
-  cluster.stabilize();
-  CHECK(conf(cluster, n3) == "(n1 n2) learners(n3 n4)");
+  CHECK(conf(cluster, n3) == "(n1 n2) learners(n3)");
   cluster.tick(n3, 100);
   CHECK(cluster.node(n3).role() == Role::follower);
 }

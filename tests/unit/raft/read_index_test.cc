@@ -1,7 +1,7 @@
 // Thesis §6.4: reads that see every write acknowledged before them, without writing themselves.
 #include <doctest/doctest.h>
 
-#include "server/raft/state.h"
+#include "server/raft/read_rounds.h"
 #include "tests/unit/raft/cluster.h"
 #include "tests/unit/raft/members.h"
 
@@ -166,6 +166,32 @@ TEST_CASE("responses from an earlier term of leadership confirm nothing in a lat
   cluster.drop(Cluster::any());
   cluster.step(n1, Received{late[0]});
   CHECK(cluster.reads(n1).empty());
+}
+
+TEST_CASE("only the number of a later round confirms a read, and each voter counts once") {
+  Cluster cluster = elected(5);
+  const auto round_of = [&](const std::string& question) {
+    cluster.read(n1, question);
+    return cluster.take_network().at(0).context;
+  };
+  const auto confirm = [&](MemberId from, const SharedBytes& round) {
+    cluster.step(n1, Received{{.type = MessageType::heartbeat_response,
+                               .to = n1,
+                               .from = from,
+                               .term = Term{1},
+                               .context = round}});
+    return cluster.reads(n1).size();
+  };
+  const SharedBytes first = round_of("a");
+  const SharedBytes second = round_of("b");
+  CHECK(confirm(n2, second) == 0);
+  CHECK(confirm(n2, second) == 0);
+  CHECK(confirm(n2, first) == 0);  // late: it takes nothing back
+  for (const char* never_sent : {"", "short", "8 bytes!"}) {
+    CHECK(confirm(n3, SharedBytes{never_sent}) == 0);
+  }
+  CHECK(confirm(n3, first) == 1);
+  CHECK(confirm(n4, second) == 2);
 }
 
 TEST_CASE("without a leader a read is dropped at once") {

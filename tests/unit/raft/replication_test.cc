@@ -1,4 +1,6 @@
 // Raft §5.3: log replication, the logs of figure 7, and hints that find where logs diverge.
+#include <set>
+
 #include <doctest/doctest.h>
 
 #include "tests/unit/raft/cluster.h"
@@ -34,6 +36,20 @@ Received append(std::uint64_t previous, std::uint64_t previous_term,
            .index = Index{previous},
            .entries = entries_after(previous, terms),
            .commit = Index{commit}}};
+}
+
+using Terms = std::vector<std::uint64_t>;
+
+std::size_t shared_length(const Terms& a, const Terms& b) {
+  return static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin());
+}
+
+// Raft's Log Matching property: logs that have parted never have the same term at an index again.
+bool can_coexist(const Terms& a, const Terms& b) {
+  for (std::size_t i = shared_length(a, b); i < std::min(a.size(), b.size()); ++i) {
+    if (a[i] == b[i]) return false;
+  }
+  return true;
 }
 
 }  // namespace
@@ -123,31 +139,25 @@ TEST_CASE("a follower takes entries only behind one that it has (Raft §5.3)") {
 }
 
 TEST_CASE("entries that conflict are replaced, with all that follow them (Raft §5.3)") {
-  struct Case {
-    std::uint64_t previous;
-    std::uint64_t previous_term;
-    std::vector<std::uint64_t> terms;
-    std::string log;
-  };
-  // The follower's log is 1 2 2.
-  const std::vector<Case> cases{
-      {3, 2, {3}, "1/1 2/2 3/2 4/3"},    {1, 1, {3, 4}, "1/1 2/3 3/4"},
-      {0, 0, {1}, "1/1 2/2 3/2"},  // nothing new: what follows stays
-      {1, 1, {2}, "1/1 2/2 3/2"},        {0, 0, {3}, "1/3"},
-      {2, 2, {2, 3}, "1/1 2/2 3/2 4/3"}, {2, 2, {3}, "1/1 2/2 3/3"},
-  };
-  for (const Case& one : cases) {
-    Cluster cluster = with_logs({{1, 2, 2}, {}, {}}, 8);
-    cluster.step(n1, append(one.previous, one.previous_term, one.terms));
-    CHECK(cluster.log(n1) == one.log);
-    const std::vector<Message> sent = cluster.take_network();
-    REQUIRE(sent.size() == 1);
-    CHECK_FALSE(sent[0].reject);
-    CHECK(sent[0].index == Index{one.previous + one.terms.size()});
-    // The disk matches the log in memory.
-    CHECK(cluster.disk(n1).entries.size() == cluster.node(n1).last_index().value());
-    CHECK(cluster.disk(n1).entries.back().term ==
-          *cluster.node(n1).term_of(cluster.node(n1).last_index()));
+  // The leader sends the rest of each short log, after each prefix that the follower shares.
+  for (const Terms& own : all_logs(3, 3)) {
+    for (const Terms& theirs : all_logs(3, 3)) {
+      if (!can_coexist(own, theirs)) continue;
+      const std::size_t shared = shared_length(own, theirs);
+      for (std::size_t previous = 0; previous <= shared; ++previous) {
+        Cluster cluster = with_logs({own, {}, {}}, 8);
+        const Terms rest{theirs.begin() + static_cast<long>(previous), theirs.end()};
+        cluster.step(n1, append(previous, previous == 0 ? 0 : theirs[previous - 1], rest));
+        // An append without news may be an old one, so the entries after it stay.
+        const Terms& expected = shared == theirs.size() ? own : theirs;
+        CHECK(cluster.disk(n1).entries == entries_after(0, expected));
+        CHECK(cluster.node(n1).last_index() == Index{expected.size()});
+        const std::vector<Message> sent = cluster.take_network();
+        REQUIRE(sent.size() == 1);
+        CHECK_FALSE(sent[0].reject);
+        CHECK(sent[0].index == Index{theirs.size()});
+      }
+    }
   }
 }
 
@@ -197,9 +207,8 @@ TEST_CASE("a new leader makes every log of figure 7 its own (Raft §5.3)") {
 namespace {
 
 // How many rejections a new leader gets before the follower's log matches its own.
-long rejections(const std::vector<std::uint64_t>& leader,
-                const std::vector<std::uint64_t>& follower, std::uint64_t term) {
-  Cluster cluster = with_logs({leader, follower, {}}, term);
+long rejections(const Terms& leader, const Terms& follower, bool has_terms_in_hints) {
+  Cluster cluster = with_logs({leader, follower, {}}, 4);
   cluster.campaign(n1);
   cluster.stabilize({n1, n3});
   long rejected = 0;
@@ -207,7 +216,13 @@ long rejections(const std::vector<std::uint64_t>& leader,
     rejected += std::ranges::count_if(cluster.network(), [](const Message& message) {
       return message.type == MessageType::append_response && message.from == n2 && message.reject;
     });
-    cluster.deliver(Cluster::any());
+    for (Message& message : cluster.take_network()) {
+      if (message.type == MessageType::append_response && message.reject && !has_terms_in_hints) {
+        message.log_term = {};
+        message.reject_hint = cluster.node(message.from).last_index();
+      }
+      cluster.step(message.to, Received{message});
+    }
   }
   CHECK(cluster.log(n2) == cluster.log(n1));
   return rejected;
@@ -215,32 +230,28 @@ long rejections(const std::vector<std::uint64_t>& leader,
 
 }  // namespace
 
-TEST_CASE("a follower's stray entries cost the leader one probe, not one for each") {
-  // The leader skips its own terms that are newer than the hint.
-  CHECK(rejections({1, 3, 3, 3, 5, 5, 5, 5, 5}, {1, 1, 1, 1, 2, 2}, 6) == 1);
-  // The follower skips its terms that are newer than the probe's.
-  CHECK(rejections({1, 3, 3, 3, 3, 3, 3, 3, 7}, {1, 3, 3, 4, 4, 5, 5, 5, 6}, 8) == 2);
-  // A missing tail is found at once.
-  CHECK(rejections({1, 1, 1, 1, 1, 1, 1, 1}, {1, 1}, 2) == 1);
-  // Nothing in common.
-  CHECK(rejections({1, 1, 4, 4, 4, 4}, {2, 2, 2, 2}, 5) <= 2);
+TEST_CASE("a follower's stray entries cost the leader one probe for each term, not each entry") {
+  for (const Terms& leader : all_logs(4, 3)) {
+    for (const Terms& follower : all_logs(4, 3)) {
+      if (!can_coexist(leader, follower)) continue;
+      const auto shared = static_cast<long>(shared_length(leader, follower));
+      const std::set<std::uint64_t> stray_terms{follower.begin() + shared, follower.end()};
+      // One more probe may find only that the follower's log is shorter.
+      CHECK(rejections(leader, follower, true) <= std::ssize(stray_terms) + 1);
+    }
+  }
+  CHECK(rejections(Terms(50, 2), Terms(40, 1), true) == 1);
+  CHECK(rejections(Terms(50, 2), Terms(60, 3), true) == 1);
 }
 
-TEST_CASE("a hint without a term, as older members give, is taken as it is") {
-  Cluster cluster = elected();
-  cluster.propose(n1, {"a"});
-  cluster.step(n1, Unreachable{n2});
-  cluster.take_network();
-  cluster.step(n1, Received{{.type = MessageType::append_response,
-                             .to = n1,
-                             .from = n2,
-                             .term = Term{1},
-                             .index = Index{1},
-                             .reject = true,
-                             .reject_hint = Index{0}}});
-  // Index 1 is known to match, so the leader does not go back further.
-  const std::vector<Message> sent = cluster.take_network();
-  CHECK(only(sent, MessageType::append)->index == Index{1});
+TEST_CASE("with etcd 3.4's hints, which name no term, a leader goes back one entry at a time") {
+  for (const Terms& leader : all_logs(3, 3)) {
+    for (const Terms& follower : all_logs(3, 3)) {
+      if (!can_coexist(leader, follower)) continue;
+      const auto stray = std::ssize(follower) - static_cast<long>(shared_length(leader, follower));
+      CHECK(rejections(leader, follower, false) <= stray + 1);
+    }
+  }
 }
 
 TEST_CASE("a heartbeat's commit index does not exceed the follower's known match") {

@@ -100,3 +100,23 @@ TEST_CASE("a follower refuses the same append only once between two heartbeats")
     run.heartbeat(0);
   }
 }
+
+TEST_CASE("a leader repeats an append that is refused at its match only after a heartbeat") {
+  Cluster cluster = elected();
+  cluster.propose(n1, {"a"});
+  cluster.step(n1, Unreachable{n2});
+  cluster.take_network();
+  const Message from_n2{.to = n1, .from = n2, .term = Term{1}};
+  Message refusal = from_n2;
+  refusal.type = MessageType::append_response;
+  refusal.index = Index{1};
+  refusal.reject = true;
+  Message pulse = from_n2;
+  pulse.type = MessageType::heartbeat_response;
+  for (int heartbeats = 0; heartbeats < 2; ++heartbeats) {
+    CHECK(cluster.step(n1, Received{refusal}).send.empty());
+    const std::vector<Message> sent = cluster.step(n1, Received{pulse}).send;
+    REQUIRE(sent.size() == 1);
+    CHECK(sent[0].index == Index{1});  // known to match, so the leader goes back no further
+  }
+}

@@ -237,19 +237,17 @@ TEST_CASE("snapshots that do not know this member, or make no sense, are left al
   for (const Message& message : cluster.take_network()) CHECK(message.index == Index{0});
 }
 
-TEST_CASE("a learner, and a voter that is on its way out, accept snapshots") {
-  for (const bool is_learner : {true, false}) {
-    Cluster cluster = Cluster::of(3);
-    ConfState conf;
-    conf.voters = {n2, n3};
-    if (is_learner) {
-      conf.learners = {n1};
-    } else {
-      conf.voters_outgoing = {n1, n2};
-    }
-    cluster.step(n1, snapshot(9, 5, conf));
-    CHECK(cluster.node(n1).last_index() == Index{9});
-  }
+TEST_CASE("a learner accepts a snapshot") {
+  Cluster cluster = Cluster::of(3);
+  cluster.step(n1, snapshot(9, 5, {.voters = {n2, n3}, .learners = {n1}}));
+  CHECK(cluster.node(n1).last_index() == Index{9});
+}
+
+TEST_CASE("a snapshot with a joint configuration is neither installed nor acknowledged") {
+  Cluster cluster = Cluster::of(3);
+  cluster.step(n1, snapshot(9, 5, {.voters = {n1, n3}, .voters_outgoing = {n1, n2}}));
+  CHECK(cluster.node(n1).last_index() == Index{0});
+  CHECK(cluster.network().empty());
 }
 
 TEST_CASE("a configuration out of order, as a peer may send it, is sorted") {
@@ -290,7 +288,7 @@ TEST_CASE("a conf change that a snapshot overtook may still be reported, and has
                              .entries = {change},
                              .commit = Index{1}}});
   cluster.step(n1, snapshot(9, 5));
-  cluster.step(n1, ConfApplied{Index{1}, {{}, {{ConfChangeType::remove, n3}}}});
+  cluster.step(n1, ConfApplied{Index{1}, {ConfChangeType::remove, n3}});
   CHECK(cluster.node(n1).conf_state() == kThree);
 }
 

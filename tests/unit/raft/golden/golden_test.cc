@@ -8,7 +8,7 @@
 //           [check_quorum=off]                       begins anew
 //   member n4                                         one more, outside every configuration
 //   tick n1 [times] | campaign n1 | elect n1          elect: until it leads, without lines
-//   propose n1 a b | conf n1 joint add n4, remove n1 | read n1 q | transfer n1 to=n2
+//   propose n1 a b | conf n1 add n4 | read n1 q | transfer n1 to=n2
 //   deliver n2 [from=n1] | drop n2 [from=n1]          what is on its way to n2
 //   write n1 [count] | apply n1 | hold n1 | restart n1 [survived]
 //   isolate n1 | rejoin n1 | unreachable n1 peer=n2 | compact n1 to=5

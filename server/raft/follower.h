@@ -1,0 +1,77 @@
+// The role of a member that takes its log from a leader, or waits for one (Raft §5.3, §7).
+//
+//                  PeerGone, or an election timeout of silence
+//   hears a leader -------------------------------------------> has lost it: a Failover
+//        ^   |                                                     |     |
+//        |   | the random timeout               the random timeout |     | its round is won
+//        |   +--------------> forgets the leader, <----------------+     v
+//        |                    and polls for pre-votes -------------> Candidate
+//        +-- a message from a leader, in any state      a majority
+//
+// A follower that polls reports Role::pre_candidate.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "server/raft/core.h"
+#include "server/raft/election.h"
+#include "server/raft/failover.h"
+
+namespace quorate::raft {
+
+class Follower {
+ public:
+  explicit Follower(Core& core);
+
+  // Returns true once the random election timeout has passed.
+  [[nodiscard]] bool tick(Core& core);
+  // An append, a heartbeat or a snapshot of the current term.
+  void on_leader_message(Core& core, const Message& message);
+  void on_read_index_response(Core& core, const Message& response);
+  void on_peer_gone(Core& core, MemberId peer);
+
+  // True if this member still counts on its leader, and so ignores such a candidate.
+  [[nodiscard]] bool is_loyal(const Core& core, Cause cause) const;
+  void on_failover_request(Core& core, const Message& request);
+  // Gives a leader, or the candidate that got this member's vote, a whole timeout.
+  void wait_anew(const Core& core);
+
+  void begin_poll(Core& core);
+  void end_poll() { poll_.reset(); }
+  void on_pre_vote_response(const Core& core, const Message& response);
+  // Set if enough pre-votes have come to stand for election.
+  [[nodiscard]] std::optional<Cause> mandate(const Core& core) const;
+
+  [[nodiscard]] MemberId leader() const { return leader_; }  // nobody while unknown
+  [[nodiscard]] bool has_lost_leader() const { return failover_.has_value(); }
+  [[nodiscard]] bool is_polling() const { return poll_.has_value(); }
+
+ private:
+  friend class Fingerprint;
+
+  // The append that this member refused last, since the last heartbeat.
+  struct Refused {
+    Index previous;
+    Index leader_commit;
+  };
+
+  void on_append(Core& core, const Message& append);
+  void on_heartbeat(Core& core, const Message& heartbeat);
+  void on_snapshot(Core& core, SnapshotMeta snapshot);
+  void refuse(Core& core, const Message& append);
+  void accept(Core& core, Index index);
+  void acknowledge(Core& core, Index index) const;
+  Failover& lose_leader();
+
+  MemberId leader_;
+  std::uint32_t timeout_ticks_;
+  Deadline timeout_;  // the random election timeout
+  Deadline silence_;  // the shortest one; no member gives up on its leader earlier
+  std::optional<Failover> failover_;
+  std::optional<Ballot> poll_;
+  std::optional<Refused> refused_;
+  ReadGate read_gate_;
+};
+
+}  // namespace quorate::raft

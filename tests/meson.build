@@ -29,7 +29,7 @@ python = find_program('/usr/bin/python3')
 measuring_tests = ['soak']
 # These keep a CPU busy. They run together, so that they slow down few tests with servers.
 computing_tests = [
-  'sim_1', 'sim_2', 'sim_3', 'sim_4',
+  'explorer_learner', 'sim_1', 'sim_2', 'sim_3', 'sim_4', 'explorer',
   'sim_raft', 'sim_join', 'hostile_fuzz', 'peer_fuzz', 'etcd_files_fuzz', 'wal_fuzz',
   'sim_sqlite', 'boltfile', 'config', 'datadir', 'sim_founding', 'etcd_directory', 'wal', 'mvcc',
   'sim_mistakes', 'sim_uploads', 'sim_overload',

@@ -98,7 +98,23 @@ explorer_test = executable(
   include_directories : root_inc,
   dependencies : [raft_testing_dep, boost_dep, jemalloc_dep],
 )
-test('explorer', explorer_test, suite : 'quick', timeout : 120)
+test(
+  'explorer', explorer_test, args : sim_is_slow ? ['--deviations', '1'] : [],
+  suite : 'quick',
+  timeout : 120,
+  kwargs : schedule.get('explorer', {}),
+)
+foreach start : ['voters', 'learner', 'founding', 'plain']
+  name = 'explorer_' + start
+  test(
+    name,
+    explorer_test,
+    args : ['--start', start, '--deviations', sim_is_slow ? '2' : '3', '--milestones'],
+    suite : start == 'learner' ? 'slow' : 'on-demand',
+    timeout : 600,
+    kwargs : schedule.get(name, {}),
+  )
+endforeach
 
 # An operator who makes mistakes with two clusters, against the decision of the start.
 test(

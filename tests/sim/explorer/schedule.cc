@@ -22,7 +22,7 @@ constexpr std::uint8_t kChangesMax = 2;
 // Small messages and windows make short logs meet the limits. "plain" elects as etcd 3.4 does by
 // default.
 raft::Config config_for(std::string_view start, MemberId id) {
-  const bool has_pairs = start == "learner" || start == "founding";
+  const bool has_pairs = start == "founding";
   return {.id = id,
           .election_ticks = kElectionTicks,
           .pre_vote = start != "plain",

@@ -258,7 +258,7 @@ def also_explored(name, bounds):
     return replace(next(fault for fault in FAULTS if fault.name == name), bounds=bounds)
 
 
-# Each has small bounds that find it, so that a search takes a second at most.
+# Each has small bounds that find it, so that a search takes seconds at most.
 EXPLORED = [
     also_explored("an entry of an older term is committed by counting",
                   "--start voters --deviations 3 --milestones --only isolate"),

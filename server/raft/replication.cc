@@ -37,9 +37,12 @@ void Replication::on_acknowledged(const Core& core, Index index) {
   const bool can_stream = std::holds_alternative<Snapshotting>(state_)
                               ? is_news && index >= core.log.stored_start()
                               : index >= position_;
-  if (!can_stream) return;
-  position_ = index;
-  state_ = Streaming{};
+  if (can_stream) {
+    position_ = index;
+    state_ = Streaming{};
+  } else {
+    position_ = std::max(position_, index);  // an old append may have overtaken the snapshot
+  }
 }
 
 void Replication::on_refused(const Core& core, const Message& refusal) {

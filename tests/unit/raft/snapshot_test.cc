@@ -126,6 +126,24 @@ TEST_CASE("any snapshot that reconnects a follower to the log will do") {
   CHECK(cluster.node(n1).progress().at(2).state == ProgressState::replicate);
 }
 
+TEST_CASE("a follower that gets past its snapshot, but not to the log, needs another") {
+  Cluster cluster = compacted();
+  cluster.step(n1, Unreachable{n3});
+  REQUIRE(count(cluster.take_network(), MessageType::snapshot) == 1);
+  cluster.propose(n1, {"d", "e"});
+  cluster.stabilize();
+  cluster.compact(n1, Index{6});
+  Message response{.type = MessageType::append_response, .to = n1, .from = n3, .term = Term{1}};
+  response.index = Index{5};
+  cluster.step(n1, Received{response});
+  CHECK(cluster.node(n1).progress().at(2).next == Index{6});
+  cluster.step(n1, SnapshotReported{n3, true});
+  response.type = MessageType::heartbeat_response;
+  const std::vector<Message> sent = cluster.step(n1, Received{response}).send;
+  REQUIRE(only(sent, MessageType::snapshot) != nullptr);
+  CHECK(only(sent, MessageType::snapshot)->snapshot->index == Index{6});
+}
+
 TEST_CASE("a received snapshot replaces log and configuration (Raft §7)") {
   Cluster cluster = Cluster::of(3);
   cluster.step(n1, Received{{.type = MessageType::append,

@@ -204,13 +204,24 @@ class V3Test(StreamCase):
     def test_a_watch_that_is_behind_pauses_without_a_gap(self):
         _, root = self.secured()
         fill(root)
-        stream = watch(root.login("ann"), {"key": b"a", "range_end": b"b", "start_revision": 1,
-                                           "fragment": True})
-        keys = []
+        # The second watch keeps its permission, and its events mark a place in the stream.
+        stream = watch(root.login("ann"), {"key": b"b"},
+                       {"key": b"a", "range_end": b"b", "start_revision": 1, "fragment": True})
+
+        def next_keys():
+            return [event["kv"]["key"] for event in next(stream)["events"]]
+        keys = next_keys()
+        permission = {"key": b"a", "range_end": b"b"}
+        root.call("Auth/RoleRevokePermission", role="ann", **permission)
+        root.put(b"b")
+        while (in_flight := next_keys()) != [b"b"]:
+            keys += in_flight
+        self.assertLess(len(keys), MEGABYTES)
+        root.put(b"b")
+        self.assertEqual(next_keys(), [b"b"], "the watch has not paused")
+        root.call("Auth/RoleGrantPermission", name="ann", perm={"permType": "READ", **permission})
         while len(keys) < MEGABYTES:
-            root.call("Auth/UserRevokeRole", name="ann", role="ann")
-            root.call("Auth/UserGrantRole", user="ann", role="ann")
-            keys += [event["kv"]["key"] for event in next(stream)["events"]]
+            keys += next_keys()
         self.assertEqual(keys, [b"a%d" % number for number in range(MEGABYTES)])
 
     def check_goes_on(self, root, ann, meanwhile):

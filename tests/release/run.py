@@ -9,8 +9,8 @@ import traceback
 from collections.abc import Callable
 from pathlib import Path
 
-from release import (fields, flags, instructions, metrics, old_tests, previous, routes, texts,
-                     under_load)
+from release import (fields, flags, instructions, metrics, old_tests, previous, routes, sanitized,
+                     texts, under_load)
 from release.findings import Findings, Judgement, judge
 from release.subject import Subject
 from release.trees import CTL, ROOT, SERVER, CannotRun, Tree, release_tree
@@ -26,6 +26,7 @@ PARTS: dict[str, tuple[Callable[[Subject], Findings], str]] = {
     "examples": (old_tests.check_examples, "the previous manual's examples"),
     "upgrade": (under_load.check_upgrade, "a rolling upgrade and a rollback, in the soak test"),
     "tests": (old_tests.check_tests, "the previous release's command line and process tests"),
+    "sanitized": (sanitized.check, "today's tests of --from-file and of restores, under ASan"),
     "bench": (under_load.check_bench, "the benchmark's chief rows, side by side"),
     "overload": (under_load.check_overload, "the overload test, side by side"),
 }

@@ -93,7 +93,8 @@ process_tests = {
   'backup/bucket_restore' : {'args' : with_ctl, 'timeout' : 300, 'suite' : ['slow', 'release']},
   'backup/restore_disk' : {'args' : with_ctl},
   'backup/restore_point' : {'args' : with_ctl, 'timeout' : 180},
-  'backup/restoring' : {'args' : with_ctl, 'timeout' : 180, 'suite' : 'quick'},
+  # scripts/release-check runs it with a sanitized quoratectl.
+  'backup/restoring' : {'args' : ['--ctl', quoratectl], 'timeout' : 180, 'suite' : 'quick'},
   'backup/runbooks' : {'args' : with_ctl, 'timeout' : 180},
   'backup/snapshot_files' : {'args' : with_ctl, 'timeout' : 180},
   'backup/snapshot_memory' : {'args' : with_ctl, 'suite' : ['slow', 'release']},

@@ -5,7 +5,6 @@
 #include <cctype>
 #include <iterator>
 #include <limits>
-#include <optional>
 #include <system_error>
 
 #include <fmt/format.h>
@@ -19,10 +18,6 @@ namespace {
 
 Error bad(std::string message) {
   return Error{Code::invalid_argument, std::move(message)};
-}
-
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
 }
 
 // "12.5" out of 12500000 with 6 decimal places: zeros at the end are dropped, and the point if
@@ -45,7 +40,10 @@ std::string below_a_second(std::uint64_t ns) {
 
 // ---- Reading durations
 
-constexpr std::uint64_t kDurationMax = std::uint64_t{1} << 63;  // of the absolute value
+// Wide enough that no sum of terms overflows: a term has at most 64 + 42 bits.
+using Nanoseconds = __uint128_t;
+constexpr Nanoseconds kTooLong = Nanoseconds{1} << 64;
+constexpr std::string_view kDigits = "0123456789";
 
 struct Unit {
   std::string_view name;
@@ -60,57 +58,16 @@ constexpr std::array<Unit, 8> kUnits{{{"ns", 1},
                                       {"m", 60'000'000'000},
                                       {"h", 3'600'000'000'000}}};
 
-std::optional<std::uint64_t> unit_ns(std::string_view name) {
-  for (const Unit& unit : kUnits) {
-    if (unit.name == name) return unit.ns;
+// `whole`.`fraction` times `unit`, rounded down. Both texts hold only digits.
+Nanoseconds times_unit(std::string_view whole, std::string_view fraction, std::uint64_t unit) {
+  const auto value = [](char digit) { return static_cast<Nanoseconds>(digit - '0'); };
+  Nanoseconds units = 0;
+  for (const char digit : whole) units = std::min(units * 10 + value(digit), kTooLong);
+  Nanoseconds rest = 0;
+  for (auto digit = fraction.rbegin(); digit != fraction.rend(); ++digit) {
+    rest = (value(*digit) * unit + rest) / 10;
   }
-  return std::nullopt;
-}
-
-struct Amount {
-  std::uint64_t whole = 0;
-  std::uint64_t fraction = 0;  // digits behind the point, as many as fit
-  double scale = 1;            // 10 to the power of the number of digits in `fraction`
-};
-
-// "1.5" off the front of `text`. Nothing if there is no digit or the number is too large.
-std::optional<Amount> take_amount(std::string_view& text) {
-  Amount amount;
-  bool has_digits = false;
-  for (; !text.empty() && is_digit(text[0]); text.remove_prefix(1)) {
-    has_digits = true;
-    if (amount.whole > kDurationMax / 10) return std::nullopt;
-    amount.whole = amount.whole * 10 + static_cast<std::uint64_t>(text[0] - '0');
-    if (amount.whole > kDurationMax) return std::nullopt;
-  }
-  if (text.empty() || text[0] != '.') return has_digits ? std::optional{amount} : std::nullopt;
-  text.remove_prefix(1);
-  bool is_full = false;  // further digits are too small to matter
-  for (; !text.empty() && is_digit(text[0]); text.remove_prefix(1)) {
-    has_digits = true;
-    is_full = is_full || amount.fraction > (kDurationMax - 1) / 10;
-    if (is_full) continue;
-    amount.fraction = amount.fraction * 10 + static_cast<std::uint64_t>(text[0] - '0');
-    amount.scale *= 10;
-  }
-  return has_digits ? std::optional{amount} : std::nullopt;
-}
-
-std::string_view take_unit(std::string_view& text) {
-  std::size_t size = 0;
-  while (size < text.size() && text[size] != '.' && !is_digit(text[size])) ++size;
-  const std::string_view unit = text.substr(0, size);
-  text.remove_prefix(size);
-  return unit;
-}
-
-// amount * unit; nothing when it does not fit.
-std::optional<std::uint64_t> nanoseconds_of(const Amount& amount, std::uint64_t unit) {
-  if (amount.whole > kDurationMax / unit) return std::nullopt;
-  std::uint64_t ns = amount.whole * unit;
-  ns += static_cast<std::uint64_t>(static_cast<double>(amount.fraction) *
-                                   (static_cast<double>(unit) / amount.scale));
-  return ns > kDurationMax ? std::nullopt : std::optional{ns};
+  return units * unit + rest;
 }
 
 // ---- Reading numbers
@@ -169,30 +126,31 @@ std::string go_duration(std::chrono::nanoseconds duration) {
   return text + decimal(ns % 60'000'000'000, 9) + "s";
 }
 
+// The grammar: [+-] ( "0" | ( digits [ "." digits ] unit )+ ). A term needs at least one digit.
 Result<std::chrono::nanoseconds> parse_go_duration(std::string_view text) {
-  const auto invalid = [&] { return bad("time: invalid duration " + go_quoted(text)); };
-  std::string_view rest = text;
-  const bool is_negative = rest.starts_with('-');
-  if (is_negative || rest.starts_with('+')) rest.remove_prefix(1);
-  if (rest == "0") return std::chrono::nanoseconds{0};
-  if (rest.empty()) return invalid();
-  std::uint64_t total = 0;
-  while (!rest.empty()) {
-    const auto amount = take_amount(rest);
-    if (!amount) return invalid();
-    const std::string_view unit = take_unit(rest);
-    if (unit.empty()) return bad("time: missing unit in duration " + go_quoted(text));
-    const auto factor = unit_ns(unit);
-    if (!factor) {
-      return bad("time: unknown unit " + go_quoted(unit) + " in duration " + go_quoted(text));
+  const auto take = [&](std::size_t end) {
+    const std::string_view part = text.substr(0, end);
+    text.remove_prefix(part.size());
+    return part;
+  };
+  const bool is_negative = take(text.find_first_of("+-") == 0 ? 1 : 0) == "-";
+  if (text == "0") return std::chrono::nanoseconds{0};
+  Nanoseconds sum = 0;
+  do {
+    const std::string_view whole = take(text.find_first_not_of(kDigits));
+    take(text.starts_with('.') ? 1 : 0);
+    const std::string_view fraction = take(text.find_first_not_of(kDigits));
+    const auto unit =
+        std::ranges::find(kUnits, take(text.find_first_of("0123456789.")), &Unit::name);
+    if (unit == kUnits.end() || (whole.empty() && fraction.empty())) {
+      return bad("write a number with the unit ms, s, m or h, such as 90s or 1h30m");
     }
-    const auto part = nanoseconds_of(*amount, *factor);
-    if (!part || total + *part > kDurationMax) return invalid();
-    total += *part;
+    sum = std::min(sum + times_unit(whole, fraction, unit->ns), kTooLong);
+  } while (!text.empty());
+  if (sum > Nanoseconds{INT64_MAX} + (is_negative ? 1 : 0)) {
+    return bad("write a duration below 292 years");
   }
-  if (is_negative) return std::chrono::nanoseconds{static_cast<std::int64_t>(0 - total)};
-  if (total == kDurationMax) return invalid();
-  return std::chrono::nanoseconds{static_cast<std::int64_t>(total)};
+  return std::chrono::nanoseconds{static_cast<std::int64_t>(is_negative ? 0 - sum : sum)};
 }
 
 namespace {

@@ -1,202 +1,114 @@
 #include "common/text/url.h"
 
 #include <algorithm>
-#include <optional>
 
 #include <fmt/format.h>
 
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 #include "common/text/hex_digit.h"
+#include "common/text/url_advice.h"
 #include "common/text/url_escape.h"
 
 namespace quorate {
 namespace {
 
+constexpr auto kNowhere = std::string_view::npos;
+// A host may have these unescaped, beside letters and digits: those of RFC 3986 section 3.2.2, and
+// the quote and angle brackets.
+constexpr std::string_view kPlainInHost = "-_.~!$&'()*+,;=:[]<>\"";
+// A path may have these beside kPlainInPath, and still keeps its spelling.
+constexpr std::string_view kToleratedInPath = "!'()*[]%";
+
 Error bad_url(std::string message) {
   return Error{Code::invalid_argument, std::move(message)};
 }
 
-bool is_letter(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
-bool is_url_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-
-// Characters that stand for themselves, beside letters and digits (RFC 3986 section 2, with the
-// quotes and angle brackets in host names that browsers allow).
-constexpr std::string_view kPlainInHost = "-_.~!$&'()*+,;=:[]<>\"";
-// Accepted in a path as written, although url_escape() would encode them.
-constexpr std::string_view kToleratedInPath = "!'()*[]";
-
-bool is_plain(char c, std::string_view others) {
-  return is_letter(c) || is_url_digit(c) || others.find(c) != std::string_view::npos;
-}
-
-Result<std::string> unescape_host(std::string_view text) {
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (c == '%') {
-      // Only non-ASCII bytes and the % before an IPv6 zone may be escaped (RFC 6874).
-      const auto byte = hex_byte(text.substr(i + 1));
-      const bool is_allowed = byte && (static_cast<unsigned char>(*byte) >= 0x80 || *byte == '%');
-      if (!is_allowed) return bad_url("invalid URL escape " + go_quoted(text.substr(i, 3)));
-    } else if (static_cast<unsigned char>(c) < 0x80 && !is_plain(c, kPlainInHost)) {
-      return bad_url(
-          fmt::format("invalid character {} in host name", go_quoted(std::string_view{&c, 1})));
-    }
-  }
-  return url_unescape(text, PlusSign::kept);
-}
-
-// The parts of a URL. The views point into the text that is being parsed.
+// The components of RFC 3986 section 3. All but the scheme keep their delimiters.
 struct UrlParts {
-  std::string scheme;
-  bool has_authority = false;
-  std::string_view user;  // with its @
-  std::string_view host;
-  std::string_view path;
-  std::string_view opaque;  // the text after the scheme's colon, unless it starts with a slash
-  std::string_view query;   // with its ?
-  std::string_view fragment;
+  std::string scheme;  // in lower case
+  std::string_view authority, path, query, fragment;
 };
 
-// The scheme off the front of `rest`; empty if there is none.
-Result<std::string> take_scheme(std::string_view& rest) {
-  for (std::size_t i = 0; i < rest.size(); ++i) {
-    const char c = rest[i];
-    if (is_letter(c)) continue;
-    if (c == ':') {
-      if (i == 0) return bad_url("missing protocol scheme");
-      std::string scheme{rest.substr(0, i)};
-      for (char& letter : scheme)
-        letter = static_cast<char>(is_letter(letter) ? letter | 0x20 : letter);
-      rest.remove_prefix(i + 1);
-      return scheme;
-    }
-    if (i == 0 || !is_plain(c, "+-.")) break;
-  }
-  return std::string{};
-}
-
-Status check_port(std::string_view colon_port) {
-  const bool is_right =
-      colon_port.empty() ||
-      (colon_port[0] == ':' && std::all_of(colon_port.begin() + 1, colon_port.end(), is_url_digit));
-  if (!is_right) return bad_url(fmt::format("invalid port {} after host", go_quoted(colon_port)));
-  return {};
-}
-
-Status check_host_form(std::string_view host) {
-  if (host.starts_with('[')) {
-    const auto end = host.rfind(']');
-    if (end == std::string_view::npos) return bad_url("missing ']' in host");
-    return check_port(host.substr(end + 1));
-  }
-  const auto colon = host.rfind(':');
-  return colon == std::string_view::npos ? Status{} : check_port(host.substr(colon));
-}
-
-void cut_authority(std::string_view authority, UrlParts& parts) {
-  parts.has_authority = true;
-  const auto at = authority.rfind('@');
-  if (at != std::string_view::npos) {
-    parts.user = authority.substr(0, at + 1);
-    authority.remove_prefix(at + 1);
-  }
-  parts.host = authority;
-}
-
-Status cut_behind_scheme(std::string_view rest, UrlParts& parts) {
-  if (const auto mark = rest.find('?'); mark != std::string_view::npos) {
-    parts.query = rest.substr(mark);
-    rest = rest.substr(0, mark);
-  }
-  if (!rest.starts_with('/')) {
-    if (!parts.scheme.empty()) {
-      parts.opaque = rest;
-    } else if (rest.substr(0, rest.find('/')).find(':') != std::string_view::npos) {
-      return bad_url("first path segment in URL cannot contain colon");
-    }
-    return {};
-  }
-  if (rest.starts_with("//") && (!parts.scheme.empty() || !rest.starts_with("///"))) {
-    rest.remove_prefix(2);
-    const auto slash = std::min(rest.find('/'), rest.size());
-    cut_authority(rest.substr(0, slash), parts);
-    rest.remove_prefix(slash);
-  }
-  parts.path = rest;
-  return check_host_form(parts.host);
-}
-
-Result<UrlParts> cut(std::string_view text) {
+// Splits any text, as in appendix B of the RFC.
+UrlParts split_url(std::string_view text) {
+  const auto take = [&](const char* stops, std::size_t from = 0) {
+    const std::string_view part = text.substr(0, text.find_first_of(stops, from));
+    text.remove_prefix(part.size());
+    return part;
+  };
   UrlParts parts;
-  std::string_view rest = text;
-  if (const auto mark = rest.find('#'); mark != std::string_view::npos) {
-    if (mark + 1 < rest.size()) parts.fragment = rest.substr(mark);
-    rest = rest.substr(0, mark);
+  if (const auto end = text.find_first_of(":/?#"); end != kNowhere && text[end] == ':') {
+    parts.scheme = take(":");
+    for (char& c : parts.scheme) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c;
+    text.remove_prefix(1);
   }
-  for (const char c : rest) {
-    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) {
-      return bad_url("net/url: invalid control character in URL");
-    }
-  }
-  auto scheme = take_scheme(rest);
-  if (!scheme) return scheme.error();
-  parts.scheme = *scheme;
-  if (const Status behind = cut_behind_scheme(rest, parts); !behind) return behind.error();
+  if (text.starts_with("//")) parts.authority = take("/?#", 2);
+  parts.path = take("?#");
+  parts.query = take("#");
+  parts.fragment = text;
   return parts;
 }
 
-// Keeps the path as written if it is validly escaped; otherwise escapes it anew.
-std::string path_text(std::string_view written, std::string_view path) {
-  for (const char c : written) {
-    if (c != '%' && !is_plain(c, kPlainInPath) &&
-        kToleratedInPath.find(c) == std::string_view::npos) {
-      return url_escape(path, kPlainInPath);
+// Checks "host:port" as it is written, and returns it without escapes.
+Result<std::string> read_host(std::string_view host) {
+  const bool is_literal = host.starts_with('[');
+  const auto last = host.rfind(is_literal ? ']' : ':');
+  if (is_literal && last == kNowhere) return bad_url("missing ']' in host");
+  const std::string_view port = last == kNowhere ? "" : host.substr(last + (is_literal ? 1 : 0));
+  if (!port.empty() && (port[0] != ':' || port.find_first_not_of("0123456789", 1) != kNowhere)) {
+    return bad_url(fmt::format("invalid port {} after host", go_quoted(port)));
+  }
+  for (std::string_view rest = host; !rest.empty(); rest.remove_prefix(1)) {
+    const std::string_view first = rest.substr(0, 1);
+    // Only the bytes beyond ASCII may be escaped, and the % before an IPv6 zone (RFC 6874).
+    const char byte = first == "%" ? hex_byte(rest.substr(1)).value_or(0) : rest[0];
+    if (static_cast<unsigned char>(byte) >= 0x80 || byte == '%') continue;
+    if (first == "%") return bad_url("invalid URL escape " + go_quoted(rest.substr(0, 3)));
+    if (url_escape(first, kPlainInHost) != first) {
+      return bad_url(fmt::format("invalid character {} in host name", go_quoted(first)));
     }
   }
-  return std::string{written};
-}
-
-Status check_form(std::string_view scheme, std::string_view host, std::string_view path,
-                  std::string_view text) {
-  if (scheme == "unix" || scheme == "unixs") return {};
-  if (scheme != "http" && scheme != "https") {
-    return bad_url(fmt::format("URL scheme must be http, https, unix, or unixs: {}", text));
-  }
-  if (!split_host_port(host)) {
-    return bad_url(fmt::format("URL address does not have the form \"host:port\": {}", text));
-  }
-  if (!path.empty()) return bad_url(fmt::format("URL must not contain a path: {}", text));
-  return {};
+  return url_unescape(host, PlusSign::kept);
 }
 
 }  // namespace
 
+// Member IDs are hashes of text_, so no release may spell it differently.
 Result<Url> Url::parse(std::string_view text) {
-  const auto wrong = [&](const Error& why) {
-    return bad_url(
-        fmt::format("parse {}: {}", go_quoted(text.substr(0, text.find('#'))), why.message));
+  const UrlParts parts = split_url(text);
+  const std::string_view checked = text.substr(0, text.size() - parts.fragment.size());
+  const auto malformed = [&](const std::string& why) {
+    return bad_url(fmt::format("parse {}: {}", go_quoted(checked), why));
   };
-  const auto parts = cut(text);
-  if (!parts) return wrong(parts.error());
-  const auto host = unescape_host(parts->host);
-  if (!host) return wrong(host.error());
-  const auto path = url_unescape(parts->path, PlusSign::kept);
-  if (!path) return wrong(path.error());
-  if (const Status form = check_form(parts->scheme, *host, *path, text); !form) {
-    return form.error();
+  const auto refused = [&](std::string_view why) { return bad_url(go_quoted(text).append(why)); };
+  if (std::ranges::any_of(checked, [](unsigned char c) { return c < ' ' || c == 0x7f; })) {
+    return malformed("net/url: invalid control character in URL");
   }
   Url url;
-  url.scheme_ = parts->scheme;
+  url.scheme_ = parts.scheme;
+  if (!url.is_unix() && !url.is_tls() && url.scheme_ != "http") return refused(kUrlLacksScheme);
+
+  // "//", or "//user@", or nothing.
+  const auto before_host = parts.authority.substr(0, parts.authority.find_last_of("/@") + 1);
+  const auto host = read_host(parts.authority.substr(before_host.size()));
+  if (!host) return malformed(host.error().message);
   url.host_ = *host;
-  url.path_ = *path;
-  url.text_ = fmt::format("{}:{}{}{}{}{}{}{}", url.scheme_, parts->has_authority ? "//" : "",
-                          parts->user, url_escape(*host, kPlainInHost), parts->opaque,
-                          path_text(parts->path, *path), parts->query, parts->fragment);
+  // A path without a leading slash, as in "unix:name", names no file and keeps its spelling.
+  std::string spelled_path{parts.path};
+  if (parts.path.starts_with('/')) {
+    const auto path = url_unescape(parts.path, PlusSign::kept);
+    if (!path) return malformed(path.error().message);
+    url.path_ = *path;
+    if (url_escape(parts.path, std::string{kPlainInPath}.append(kToleratedInPath)) != parts.path) {
+      spelled_path = url_escape(*path, kPlainInPath);
+    }
+  }
+  if (!url.is_unix() && !split_host_port(url.host_)) return refused(kUrlLacksPort);
+  if (!url.is_unix() && !url.path_.empty()) return refused(kUrlHasPath);
+  url.text_ =
+      fmt::format("{}:{}{}{}{}{}", url.scheme_, before_host, url_escape(*host, kPlainInHost),
+                  spelled_path, parts.query, parts.fragment == "#" ? "" : parts.fragment);
   return url;
 }
 
@@ -235,32 +147,15 @@ std::vector<std::string> url_texts(const std::vector<Url>& urls) {
 }
 
 Result<HostPort> split_host_port(std::string_view text) {
-  const auto wrong = [&](std::string_view why) {
-    return bad_url(fmt::format("address {}: {}", text, why));
-  };
   const auto colon = text.rfind(':');
-  if (colon == std::string_view::npos) return wrong("missing port in address");
-  std::string_view host = text.substr(0, colon);
-  std::string_view behind = host;
-  if (text.starts_with('[')) {
-    const auto end = text.find(']');
-    if (end == std::string_view::npos) return wrong("missing ']' in address");
-    if (end + 1 == text.size()) return wrong("missing port in address");
-    if (end + 1 != colon) {
-      return wrong(text[end + 1] == ':' ? "too many colons in address" : "missing port in address");
-    }
-    host = text.substr(1, end - 1);
-    behind = {};
-    if (host.find('[') != std::string_view::npos) return wrong("unexpected '[' in address");
-  } else if (host.find(':') != std::string_view::npos) {
-    return wrong("too many colons in address");
+  HostPort parts{text.substr(0, colon), text.substr(colon + 1)};
+  const bool is_literal = parts.host.starts_with('[') && parts.host.ends_with(']');
+  if (is_literal) parts.host = parts.host.substr(1, parts.host.size() - 2);
+  if (colon == kNowhere || parts.host.find_first_of(is_literal ? "[]" : "[]:") != kNowhere ||
+      parts.port.find(']') != kNowhere) {
+    return bad_url(go_quoted(text) + " is not HOST:PORT");
   }
-  if (behind.find('[') != std::string_view::npos) return wrong("unexpected '[' in address");
-  if (behind.find(']') != std::string_view::npos ||
-      text.substr(colon).find(']') != std::string_view::npos) {
-    return wrong("unexpected ']' in address");
-  }
-  return HostPort{host, text.substr(colon + 1)};
+  return parts;
 }
 
 }  // namespace quorate

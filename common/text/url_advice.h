@@ -1,19 +1,17 @@
-// Go's errors for a URL without a scheme do not say how to write one.
+// How Url::parse() ends its errors for the common mistakes. The quoted URL comes first.
 #pragma once
 
 #include <string_view>
 
 namespace quorate {
 
-inline constexpr std::string_view kUrlForm = "a URL with its scheme, as in http://HOST:PORT";
-
-// True if `error` includes such an error of Url::parse().
-[[nodiscard]] inline bool is_about_url_scheme(std::string_view error) {
-  for (const char* words :
-       {"URL scheme must be", "first path segment in URL", "missing protocol scheme"}) {
-    if (error.find(words) != std::string_view::npos) return true;
-  }
-  return false;
-}
+inline constexpr std::string_view kUrlLacksScheme =
+    " does not begin with http://, https://, unix:// or unixs://; write a URL with its scheme, as "
+    "in http://HOST:PORT";
+inline constexpr std::string_view kUrlLacksPort =
+    " must name a host and a port; write HOST:PORT after the scheme, and an IPv6 address in "
+    "brackets";
+inline constexpr std::string_view kUrlHasPath =
+    " has a path; remove everything after the port, also a final slash";
 
 }  // namespace quorate

@@ -3,7 +3,6 @@
 #include <array>
 
 #include "common/client/errors.h"
-#include "common/text/url_advice.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -28,7 +27,6 @@ constexpr auto kNextSteps = std::to_array<NextStep>({
 
 std::string next_step_after(std::string_view error) {
   if (client::serves_no_clients(error)) return std::string{kPeerPortAdvice} + '\n';
-  if (is_about_url_scheme(error)) return "Write " + std::string{kUrlForm} + ".\n";
   for (const NextStep& step : kNextSteps) {
     if (client::contains(error, step.error)) return std::string{step.advice} + '\n';
   }

@@ -1,6 +1,7 @@
 #include "server/v2/members.h"
 
 #include <algorithm>
+#include <cctype>
 #include <optional>
 #include <string>
 #include <utility>
@@ -10,8 +11,11 @@
 #include "common/json/scanner.h"
 #include "common/json/writer.h"
 #include "common/text/comma_list.h"
+#include "common/text/go_text.h"
 #include "common/text/hex.h"
 #include "common/text/url.h"
+#include "common/text/url_advice.h"
+#include "common/text/url_escape.h"
 #include "server/http/text_handler.h"
 #include "server/v2/body_call.h"
 #include "server/v2/guests.h"
@@ -42,6 +46,26 @@ Error bad(std::string message) {
   return {Code::invalid_argument, std::move(message)};
 }
 
+// Returns the API's text for an error of Url::parse().
+Error api_error_for(std::string_view url, const Error& error) {
+  const std::string text{url};
+  if (error.message.ends_with(kUrlHasPath)) return bad("URL must not contain a path: " + text);
+  if (error.message.ends_with(kUrlLacksPort)) {
+    return bad("URL address does not have the form \"host:port\": " + text);
+  }
+  if (!error.message.ends_with(kUrlLacksScheme)) return error;
+  // A colon must follow something that could be a scheme, unlike the one in "10.0.0.1:2380".
+  const std::string head = text.substr(0, text.find_first_of(":/?#"));
+  const bool is_scheme =
+      std::isalpha(static_cast<unsigned char>(head[0])) != 0 && url_escape(head, "+-.") == head;
+  if (is_scheme || text[head.size()] != ':') {
+    return bad("URL scheme must be http, https, unix, or unixs: " + text);
+  }
+  return bad("parse " + go_quoted(url.substr(0, url.find('#'))) +
+             (head.empty() ? ": missing protocol scheme"
+                           : ": first path segment in URL cannot contain colon"));
+}
+
 // {"peerURLs":["http://a:2380"]}; errors are Go's.
 Result<std::vector<Url>> parse_peer_urls(std::string_view body) {
   json::Scanner scanner;
@@ -59,7 +83,7 @@ Result<std::vector<Url>> parse_peer_urls(std::string_view body) {
     const auto text = each.as<std::string>();
     if (!text) return wrong_type(each, "string");
     auto url = Url::parse(trimmed(*text));
-    if (!url) return url.error();
+    if (!url) return api_error_for(trimmed(*text), url.error());
     urls.push_back(*std::move(url));
   }
   if (urls.empty()) return bad("no valid URLs given");

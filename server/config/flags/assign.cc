@@ -8,7 +8,6 @@
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 #include "common/text/typed_time.h"
-#include "common/text/url_advice.h"
 #include "server/config/flags/flag.h"
 #include "server/config/flags/whole_number.h"
 
@@ -27,10 +26,6 @@ Error bad(std::string_view what, std::string_view forms) {
 // Go's flag package words these errors in its own way.
 Error value_error(const Error& error, std::string_view forms) {
   return error.message == "value out of range" ? error : bad("parse error", forms);
-}
-
-Error url_error(const Error& error) {
-  return is_about_url_scheme(error.message) ? bad(error.message, kUrlForm) : error;
 }
 
 template <class T>
@@ -98,7 +93,7 @@ struct Assign {
   Status operator()(std::vector<Url>* to) const {
     if (text.empty()) return {};  // keeps the current value, as in etcd
     auto urls = parse_unique_urls(text);
-    if (!urls) return url_error(urls.error());
+    if (!urls) return urls.error();
     *to = std::move(*urls);
     return {};
   }
@@ -116,7 +111,7 @@ struct Assign {
       return {};
     }
     const auto urls = parse_unique_urls(text);
-    if (!urls) return url_error(urls.error());
+    if (!urls) return urls.error();
     *origins.to = url_texts(*urls);
     return {};
   }

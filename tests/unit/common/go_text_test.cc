@@ -7,7 +7,7 @@
 using namespace quorate;
 using namespace std::chrono_literals;
 
-// The values and errors are those that etcd printed for --auto-compaction-retention.
+// The values are those that etcd printed for --auto-compaction-retention.
 TEST_CASE("durations are read and printed as Go does") {
   const auto round = [](std::string_view text) {
     return go_duration(parse_go_duration(text).value());
@@ -37,19 +37,20 @@ TEST_CASE("durations are read and printed as Go does") {
   CHECK(parse_go_duration("-2562047h47m16.854775808s").value() == std::chrono::nanoseconds::min());
 }
 
-TEST_CASE("a duration that cannot be read is refused with Go's text") {
+TEST_CASE("a fraction is exact to the nanosecond, however long it is") {
+  CHECK(parse_go_duration("0.96927340943500h").value() == 3'489'384'273'966ns);
+  CHECK(parse_go_duration("0.99999999999999999999999999999999999999999s").value() == 999'999'999ns);
+}
+
+TEST_CASE("the error for a duration says what to write") {
   const auto error = [](std::string_view text) { return parse_go_duration(text).error().message; };
-  CHECK(error("1e3s") == "time: unknown unit \"e\" in duration \"1e3s\"");
-  CHECK(error("1x") == "time: unknown unit \"x\" in duration \"1x\"");
-  CHECK(error("1d") == "time: unknown unit \"d\" in duration \"1d\"");
-  CHECK(error("1h1") == "time: missing unit in duration \"1h1\"");
-  CHECK(error("--1s") == "time: invalid duration \"--1s\"");
-  CHECK(error("9999999h") == "time: invalid duration \"9999999h\"");
-  CHECK(error(".s") == "time: invalid duration \".s\"");
-  CHECK(error("1.h-1s") == "time: unknown unit \"h-\" in duration \"1.h-1s\"");
-  CHECK(error("") == "time: invalid duration \"\"");
-  CHECK(error("2562047h47m16.854775808s") == "time: invalid duration \"2562047h47m16.854775808s\"");
-  CHECK(error("99999999999999999999s") == "time: invalid duration \"99999999999999999999s\"");
+  for (const char* text : {"1e3s", "1x", "1d", "1h1", "--1s", ".s", "1.h-1s", "1..s", "00", ""}) {
+    CHECK_MESSAGE(error(text).ends_with("such as 90s or 1h30m"), text);
+  }
+  for (const char* text : {"9999999h", "2562047h47m16.854775808s", "99999999999999999999s",
+                           "9223372036854775808ns9223372036854775808ns"}) {
+    CHECK_MESSAGE(error(text) == "write a duration below 292 years", text);
+  }
 }
 
 // etcd accepted or refused these values for --quota-backend-bytes (signed) and --snapshot-count

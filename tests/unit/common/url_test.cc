@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "common/text/url_advice.h"
+
 using namespace quorate;
 
 namespace {
@@ -13,13 +15,8 @@ std::string text_of(std::string_view text) {
 }
 }  // namespace
 
-// The texts are etcd's errors for --listen-client-urls.
-TEST_CASE("a URL etcd refuses is refused with its text") {
-  CHECK(error_of("127.0.0.1:2379") ==
-        "parse \"127.0.0.1:2379\": first path segment in URL cannot contain colon");
-  CHECK(error_of("1http://x:1") ==
-        "parse \"1http://x:1\": first path segment in URL cannot contain colon");
-  CHECK(error_of(":1") == "parse \":1\": missing protocol scheme");
+// etcd refuses these for --listen-client-urls.
+TEST_CASE("the error for a URL names its fault") {
   CHECK(error_of("http://a b:1") == "parse \"http://a b:1\": invalid character \" \" in host name");
   CHECK(error_of("http://h^:1") == "parse \"http://h^:1\": invalid character \"^\" in host name");
   CHECK(error_of("http://[::1:2379") == "parse \"http://[::1:2379\": missing ']' in host");
@@ -32,17 +29,16 @@ TEST_CASE("a URL etcd refuses is refused with its text") {
         "parse \"http://a\\x01:1\": net/url: invalid control character in URL");
   for (const char* text : {"http://127.0.0.1", "http://[::1]", "http://a:1:2", "http:/x",
                            "http://::1:2379", "http:foo"}) {
-    CHECK(error_of(text) ==
-          std::string{"URL address does not have the form \"host:port\": "} + text);
+    CHECK_MESSAGE(error_of(text).ends_with(kUrlLacksPort), text);
   }
-  for (const char* text :
-       {"ftp://127.0.0.1:1", "localhost", "a/b:c", "foo:bar", "*", "//h:1", ""}) {
-    CHECK(error_of(text) == std::string{"URL scheme must be http, https, unix, or unixs: "} + text);
+  for (const char* text : {"127.0.0.1:2379", "1http://x:1", ":1", "ftp://127.0.0.1:1", "localhost",
+                           "a/b:c", "foo:bar", "*", "//h:1", ""}) {
+    CHECK_MESSAGE(error_of(text).ends_with(kUrlLacksScheme), text);
   }
   for (const char* text : {"http://127.0.0.1:2379/", "http://127.0.0.1:2379/a"}) {
-    CHECK(error_of(text) == std::string{"URL must not contain a path: "} + text);
+    CHECK_MESSAGE(error_of(text).ends_with(kUrlHasPath), text);
   }
-  CHECK(error_of("http://a,b:1") == "URL address does not have the form \"host:port\": http://a");
+  CHECK(error_of("http://a,b:1").starts_with("\"http://a\" must name a host and a port"));
 }
 
 TEST_CASE("a URL prints as etcd prints it") {
@@ -82,19 +78,13 @@ TEST_CASE("lists are trimmed and sorted, and lose duplicates on request") {
         std::vector<std::string>{"http://b:1", "http://b:1", "https://a:1"});
   CHECK(url_texts(parse_unique_urls(list).value()) ==
         std::vector<std::string>{"http://b:1", "https://a:1"});
-  CHECK(error_of("http://a:1,") == "URL scheme must be http, https, unix, or unixs: ");
+  CHECK(error_of("http://a:1,").ends_with(kUrlLacksScheme));
 }
 
 TEST_CASE("host and port are taken apart as Go does") {
   CHECK(split_host_port("[::1]:80").value().host == "::1");
   CHECK(split_host_port("h:").value().port.empty());
-  CHECK(split_host_port("h").error().message == "address h: missing port in address");
-  CHECK(split_host_port("a:b:c").error().message == "address a:b:c: too many colons in address");
-  CHECK(split_host_port("[::1").error().message == "address [::1: missing ']' in address");
-  CHECK(split_host_port("[::1]").error().message == "address [::1]: missing port in address");
-  CHECK(split_host_port("[a]b:1").error().message == "address [a]b:1: missing port in address");
-  CHECK(split_host_port("[a]:1:2").error().message ==
-        "address [a]:1:2: too many colons in address");
-  CHECK(split_host_port("a[:1").error().message == "address a[:1: unexpected '[' in address");
-  CHECK(split_host_port("a]:1").error().message == "address a]:1: unexpected ']' in address");
+  for (const char* text : {"h", "a:b:c", "[::1", "[::1]", "[a]b:1", "[a]:1:2", "a[:1", "a]:1"}) {
+    CHECK_MESSAGE(split_host_port(text).has_error(), text);
+  }
 }

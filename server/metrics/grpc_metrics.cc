@@ -35,25 +35,25 @@ std::array<const FileDescriptor*, 5> files() {
 Grpc::Grpc(Registry& r, Detail detail)
     : started_{r,
                "grpc_server_started_total",
-               "Total number of RPCs started on the server.",
+               "gRPC calls and streams that have begun, by method.",
                {"grpc_type", "grpc_service", "grpc_method"}},
       handled_{r,
                "grpc_server_handled_total",
-               "Total number of RPCs completed on the server, regardless of success or failure.",
+               "gRPC calls and streams that have ended, by method and status. Many Unavailable "
+               "point to overload, or no leader.",
                {"grpc_type", "grpc_service", "grpc_method", "grpc_code"}},
       msg_received_{r,
                     "grpc_server_msg_received_total",
-                    "Total number of RPC stream messages received on the server.",
+                    "Request messages of gRPC calls and streams, by method.",
                     {"grpc_type", "grpc_service", "grpc_method"}},
       msg_sent_{r,
                 "grpc_server_msg_sent_total",
-                "Total number of gRPC stream messages sent by the server.",
+                "Response messages of gRPC calls and streams, by method.",
                 {"grpc_type", "grpc_service", "grpc_method"}} {
   if (detail == Detail::extensive) {
     handling_.emplace_back(
         r, "grpc_server_handling_seconds",
-        "Histogram of response latency (seconds) of gRPC that had been "
-        "application-level handled by the server.",
+        "Seconds from the start of a gRPC call to its end. For a stream, that is its lifetime.",
         Family<Histogram>::LabelNames{"grpc_type", "grpc_service", "grpc_method"}, kHandling);
   }
   for (const FileDescriptor* file : files()) {

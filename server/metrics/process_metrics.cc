@@ -78,102 +78,91 @@ double boot_seconds() {
 void add_files(Families& families) {
   const double used = number(open_files());
   const double limit = number(limit_of(RLIMIT_NOFILE));
-  families.gauge("os_fd_used", "The number of used file descriptors.", used);
-  families.gauge("os_fd_limit", "The file descriptor limit.", limit);
-  families.gauge("process_open_fds", "Number of open file descriptors.", used);
-  families.gauge("process_max_fds", "Maximum number of open file descriptors.", limit);
+  families.gauge("os_fd_used", "The same as process_open_fds.", used);
+  families.gauge("os_fd_limit", "The same as process_max_fds.", limit);
+  families.gauge(
+      "process_open_fds",
+      "Files and connections that are open. Near process_max_fds, new clients cannot connect.",
+      used);
+  families.gauge("process_max_fds", "The process's limit of open files and connections.", limit);
 }
 
 void add_stat(Families& families, const ProcessStat& stat, double boot) {
   const double ticks_per_second = number(::sysconf(_SC_CLK_TCK));
-  families.counter("process_cpu_seconds_total", "Total user and system CPU time spent in seconds.",
+  families.counter("process_cpu_seconds_total",
+                   "Seconds of CPU time that all threads have used, including those in the kernel.",
                    number(stat.cpu_ticks) / ticks_per_second);
   families.gauge("process_start_time_seconds",
-                 "Start time of the process since unix epoch in seconds.",
+                 "When this process started, in Unix seconds. A change means a restart.",
                  boot + number(stat.start_ticks) / ticks_per_second);
-  families.gauge("process_resident_memory_bytes", "Resident memory size in bytes.",
+  families.gauge("process_resident_memory_bytes",
+                 "Bytes of the process that are in RAM, including mapped pages of the backend, "
+                 "which the kernel can reclaim.",
                  number(stat.resident_pages) * number(::sysconf(_SC_PAGESIZE)));
-  families.gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.",
-                 number(stat.virtual_bytes));
+  families.gauge(
+      "process_virtual_memory_bytes",
+      "Bytes of address space, including the map of the backend. It says little about RAM.",
+      number(stat.virtual_bytes));
   families.gauge("process_virtual_memory_max_bytes",
-                 "Maximum amount of virtual memory available in bytes.",
-                 number(limit_of(RLIMIT_AS)));
-  families.gauge("go_goroutines", "Number of goroutines that currently exist.",
+                 "The process's limit of address space, in bytes.", number(limit_of(RLIMIT_AS)));
+  families.gauge("go_goroutines", "OS threads of this process; it has no goroutines.",
                  number(stat.threads));
-  families.gauge("go_threads", "Number of OS threads created.", number(stat.threads));
+  families.gauge("go_threads", "OS threads of this process.", number(stat.threads));
 }
 
 void add_network(Families& families) {
   const auto bytes = parse_netstat(contents("/proc/self/net/netstat"));
-  families.counter("process_network_receive_bytes_total",
-                   "Number of bytes received by the process over the network.",
-                   bytes ? std::optional{number(bytes->received)} : std::nullopt);
-  families.counter("process_network_transmit_bytes_total",
-                   "Number of bytes sent by the process over the network.",
-                   bytes ? std::optional{number(bytes->sent)} : std::nullopt);
+  families.counter(
+      "process_network_receive_bytes_total",
+      "Bytes that have arrived in this process's network namespace, also for other processes.",
+      bytes ? std::optional{number(bytes->received)} : std::nullopt);
+  families.counter(
+      "process_network_transmit_bytes_total",
+      "Bytes that have left this process's network namespace, also from other processes.",
+      bytes ? std::optional{number(bytes->sent)} : std::nullopt);
 }
 
 void add_memory(Families& families) {
   const HeapUse heap = heap_use();
   const double used = number(heap.used_bytes);
   const double obtained = number(heap.obtained_bytes);
-  families.gauge("go_memstats_alloc_bytes", "Number of bytes allocated and still in use.", used);
-  families.gauge("go_memstats_heap_alloc_bytes", "Number of heap bytes allocated and still in use.",
-                 used);
-  families.gauge("go_memstats_heap_inuse_bytes", "Number of heap bytes that are in use.", used);
-  families.gauge("go_memstats_heap_idle_bytes", "Number of heap bytes waiting to be used.",
-                 obtained - used);
-  families.gauge("go_memstats_heap_sys_bytes", "Number of heap bytes obtained from system.",
+  families.gauge("go_memstats_alloc_bytes", "Bytes of the C++ heap that hold objects.", used);
+  families.gauge("go_memstats_heap_alloc_bytes", "The same as go_memstats_alloc_bytes.", used);
+  families.gauge("go_memstats_heap_inuse_bytes", "The same as go_memstats_alloc_bytes.", used);
+  families.gauge("go_memstats_heap_idle_bytes",
+                 "Bytes of the C++ heap that the allocator keeps for later.", obtained - used);
+  families.gauge("go_memstats_heap_sys_bytes", "Bytes of the C++ heap, used or kept for later.",
                  obtained);
-  families.gauge("go_memstats_sys_bytes", "Number of bytes obtained from system.", obtained);
+  families.gauge("go_memstats_sys_bytes", "The same as go_memstats_heap_sys_bytes.", obtained);
 }
 
 // Go's metrics that have no meaning here. They are always 0.
 void add_nothing(Families& families) {
-  struct Row {
-    const char* name;
-    const char* help;
-  };
-  static constexpr Row kGauges[] = {
-      {"go_gc_gogc_percent", "Heap size target percentage; this server has no garbage collector."},
-      {"go_memstats_buck_hash_sys_bytes",
-       "Number of bytes used by the profiling bucket hash table."},
-      {"go_memstats_gc_sys_bytes", "Number of bytes used for garbage collection system metadata."},
-      {"go_memstats_heap_objects", "Number of allocated objects."},
-      {"go_memstats_heap_released_bytes", "Number of heap bytes released to OS."},
-      {"go_memstats_last_gc_time_seconds",
-       "Number of seconds since 1970 of last garbage collection."},
-      {"go_memstats_mcache_inuse_bytes", "Number of bytes in use by mcache structures."},
-      {"go_memstats_mcache_sys_bytes",
-       "Number of bytes used for mcache structures obtained from system."},
-      {"go_memstats_mspan_inuse_bytes", "Number of bytes in use by mspan structures."},
-      {"go_memstats_mspan_sys_bytes",
-       "Number of bytes used for mspan structures obtained from system."},
-      {"go_memstats_next_gc_bytes",
-       "Number of heap bytes when next garbage collection will take place."},
-      {"go_memstats_other_sys_bytes", "Number of bytes used for other system allocations."},
-      {"go_memstats_stack_inuse_bytes", "Number of bytes in use by the stack allocator."},
-      {"go_memstats_stack_sys_bytes", "Number of bytes obtained from system for stack allocator."},
-  };
-  static constexpr Row kCounters[] = {
-      {"go_memstats_alloc_bytes_total", "Total number of bytes allocated, even if freed."},
-      {"go_memstats_frees_total", "Total number of frees."},
-      {"go_memstats_lookups_total", "Total number of pointer lookups."},
-      {"go_memstats_mallocs_total", "Total number of mallocs."},
-  };
-  for (const Row& row : kGauges) families.gauge(row.name, row.help, 0);
-  for (const Row& row : kCounters) families.counter(row.name, row.help, 0);
-  families.add(MetricType::summary, "go_gc_duration_seconds",
-               "A summary of the pause duration of garbage collection cycles.",
+  constexpr const char* kHelp = "Always 0: this server has no Go runtime.";
+  for (const char* name :
+       {"go_gc_gogc_percent", "go_memstats_buck_hash_sys_bytes", "go_memstats_gc_sys_bytes",
+        "go_memstats_heap_objects", "go_memstats_heap_released_bytes",
+        "go_memstats_last_gc_time_seconds", "go_memstats_mcache_inuse_bytes",
+        "go_memstats_mcache_sys_bytes", "go_memstats_mspan_inuse_bytes",
+        "go_memstats_mspan_sys_bytes", "go_memstats_next_gc_bytes", "go_memstats_other_sys_bytes",
+        "go_memstats_stack_inuse_bytes", "go_memstats_stack_sys_bytes"}) {
+    families.gauge(name, kHelp, 0);
+  }
+  for (const char* name : {"go_memstats_alloc_bytes_total", "go_memstats_frees_total",
+                           "go_memstats_lookups_total", "go_memstats_mallocs_total"}) {
+    families.counter(name, kHelp, 0);
+  }
+  families.add(MetricType::summary, "go_gc_duration_seconds", kHelp,
                {.steps = {{0, 0}, {0.25, 0}, {0.5, 0}, {0.75, 0}, {1, 0}}});
 }
 
 void add_environment(Families& families) {
   static const unsigned cpus = usable_resources().cpus;
-  families.add(MetricType::gauge, "go_info", "Information about the Go environment.",
+  families.add(MetricType::gauge, "go_info",
+               "Always 1. The label says that this server is not written in Go.",
                {.labels = {{"version", std::string{kGoVersion}}}, .value = 1});
   families.gauge("go_gc_gomemlimit_bytes",
-                 "Memory limit of the Go runtime; the maximum value means no limit.",
+                 "Always the largest value: this server has no Go runtime.",
                  number(std::numeric_limits<std::int64_t>::max()));
   families.gauge("go_sched_gomaxprocs_threads",
                  "Number of threads that can run at a time, one for each CPU.", number(cpus));

@@ -66,10 +66,10 @@ auto filler(const Family<Kind>& cells) {
 
 Registry::Registry()
     : scrapes_in_flight_{*this, "promhttp_metric_handler_requests_in_flight",
-                         "Current number of scrapes being served."},
+                         "Scrapes in progress, including this one."},
       scrapes_{*this,
                "promhttp_metric_handler_requests_total",
-               "Total number of scrapes by HTTP status code.",
+               "Earlier scrapes, by HTTP status.",
                {"code"}} {
   for (const char* code : {"200", "500", "503"}) scrapes_.with({code});
 }

@@ -22,11 +22,11 @@ bool is_version(std::string_view text) {
 
 Server::Server(Registry& r)
     : has_leader{r, "etcd_server_has_leader",
-                 "Whether or not a leader exists. 1 is existence, 0 is not."},
-      is_leader{r, "etcd_server_is_leader",
-                "Whether or not this member is a leader. 1 if is, 0 otherwise."},
+                 "1 while this member knows a leader. At 0, it serves no writes and no "
+                 "linearizable reads."},
+      is_leader{r, "etcd_server_is_leader", "1 on the leader, and 0 on all other members."},
       is_learner{r, "etcd_server_is_learner",
-                 "Whether or not this member is a learner. 1 if is, 0 otherwise."},
+                 "1 on a learner, which does not vote, and 0 on a voter."},
       is_corrupt{
           r, "quorate_server_is_damaged",
           "Whether this member has found corruption in its files. 1 if it has, 0 otherwise."},
@@ -42,74 +42,91 @@ Server::Server(Registry& r)
                        "The number of client connections that were closed, or lost stalled "
                        "streams, to free memory."},
       leader_changes_seen{r, "etcd_server_leader_changes_seen_total",
-                          "The number of leader changes seen."},
+                          "Times that this member has learned of a new leader. Frequent changes "
+                          "point to a slow disk or network."},
       heartbeat_send_failures{r, "etcd_server_heartbeat_send_failures_total",
-                              "The total number of leader heartbeat send failures (likely "
-                              "overloaded from slow disk)."},
+                              "Heartbeats that this leader sent over two intervals late. A rise "
+                              "means that its process stalls."},
       proposals_committed{r, "etcd_server_proposals_committed_total",
-                          "The total number of consensus proposals committed."},
+                          "Index of the last Raft entry that this member knows to be committed. A "
+                          "member that stays below the others lags."},
       proposals_applied{r, "etcd_server_proposals_applied_total",
-                        "The total number of consensus proposals applied."},
+                        "Index of the last Raft entry that this member has applied. Far below the "
+                        "committed index, the member is overloaded."},
       proposals_pending{r, "etcd_server_proposals_pending",
-                        "The current number of pending proposals to commit."},
+                        "Writes of this member's clients that await their result. A high value "
+                        "means overload, or no quorum."},
       proposals_failed{r, "etcd_server_proposals_failed_total",
-                       "The total number of failed proposals seen."},
+                       "Writes that timed out or were dropped on their way through Raft, as during "
+                       "an election or without a quorum."},
       slow_apply{r, "etcd_server_slow_apply_total",
-                 "The total number of slow apply requests (likely overloaded from slow disk)."},
+                 "Batches of Raft entries that took over 100 ms to apply. A rise points to large "
+                 "requests, or a lack of CPU."},
       slow_read_indexes{r, "etcd_server_slow_read_indexes_total",
-                        "The total number of pending read indexes not in sync with leader's or "
-                        "timed out read index requests."},
-      read_indexes_failed{r, "etcd_server_read_indexes_failed_total",
-                          "The total number of failed read indexes seen."},
-      snapshot_apply_in_progress{r, "etcd_server_snapshot_apply_in_progress_total",
-                                 "1 if the server is applying the incoming snapshot. 0 if none."},
+                        "Times that a linearizable read had to ask the leader again. A rise points "
+                        "to a slow leader or network."},
+      read_indexes_failed{
+          r, "etcd_server_read_indexes_failed_total",
+          "Batches of linearizable reads that timed out, because no leader confirmed them."},
+      snapshot_apply_in_progress{
+          r, "etcd_server_snapshot_apply_in_progress_total",
+          "1 while this member installs a snapshot from the leader, and 0 otherwise."},
       learner_promote_successes{r, "etcd_server_learner_promote_successes",
-                                "The total number of successful learner promotions while this "
-                                "member is leader."},
+                                "Learners that this member has promoted as the leader."},
       learner_promote_failures{r,
                                "etcd_server_learner_promote_failures",
-                               "The total number of failed learner promotions (likely learner not "
-                               "ready) while this member is leader.",
+                               "Promotions that this member has refused as the leader, by reason. "
+                               "Usually the learner still lags.",
                                {"Reason"}},
       quota_backend_bytes{r, "etcd_server_quota_backend_bytes",
-                          "Current backend storage quota size in bytes."},
+                          "The quota in bytes, or a negative number without one. A store that "
+                          "reaches it raises NOSPACE."},
       lease_expired{r, "etcd_debugging_server_lease_expired_total",
-                    "The total number of expired leases."},
+                    "Leases that this member found expired as the leader. A burst means that "
+                    "clients could not renew them."},
       alarms{r,
              "etcd_debugging_server_alarms",
-             "Alarms for every member in cluster. 1 for 'server_id' label with current ID. 2 for "
-             "'alarm_type' label with type of this alarm",
+             "1 while the member server_id has the alarm alarm_type, which blocks writes, and 0 "
+             "once it is cleared.",
              {"server_id", "alarm_type"}},
-      auth_revision{r, "etcd_debugging_auth_revision", "The current revision of auth store."},
-      apply_duration{r,
-                     "etcd_server_apply_duration_seconds",
-                     "The latency distributions of v2 apply called by backend.",
-                     {"version", "op", "success"},
-                     kFromTenthMs},
+      auth_revision{r, "etcd_debugging_auth_revision",
+                    "Revision of the users and roles. It rises with each change to them."},
+      apply_duration{
+          r,
+          "etcd_server_apply_duration_seconds",
+          "Seconds to apply one Raft entry, by operation. A slow entry delays all later ones.",
+          {"version", "op", "success"},
+          kFromTenthMs},
       range_duration{r,
                      "etcd_server_range_duration_seconds",
-                     "The latency distributions of txn.Range",
+                     "Seconds to read one range from the store. Long times point to large ranges, "
+                     "or reads from disk.",
                      {"success"},
                      kFromTenthMs},
-      request_duration{r,
-                       "etcd_server_request_duration_seconds",
-                       "Response latency distribution in seconds for each type.",
-                       {"type", "success"},
-                       kFromOneMs},
-      client_requests{r,
-                      "etcd_server_client_requests_total",
-                      "The total number of client requests per client version.",
-                      {"type", "client_api_version"}},
+      request_duration{
+          r,
+          "etcd_server_request_duration_seconds",
+          "Seconds to serve one unary request, by method, including its wait for a quorum.",
+          {"type", "success"},
+          kFromOneMs},
+      client_requests{
+          r,
+          "etcd_server_client_requests_total",
+          "Calls and streams that clients have begun, by the API version that they name.",
+          {"type", "client_api_version"}},
       health_success{r, "etcd_server_health_success",
-                     "The total number of successful health checks"},
-      health_failures{r, "etcd_server_health_failures", "The total number of failed health checks"},
-      healthcheck{r,
-                  "etcd_server_healthcheck",
-                  "The result of each kind of healthcheck.",
-                  {"type", "name"}},
+                     "Requests to /health that found this member healthy."},
+      health_failures{
+          r, "etcd_server_health_failures",
+          "Requests to /health that found a problem, such as an alarm or a missing leader."},
+      healthcheck{
+          r,
+          "etcd_server_healthcheck",
+          "1 if this check of /livez or /readyz passed when it last ran, and 0 if it failed.",
+          {"type", "name"}},
       healthchecks{r,
                    "etcd_server_healthchecks_total",
-                   "The total number of each kind of healthcheck.",
+                   "Runs of each check of /livez and /readyz, by result.",
                    {"type", "name", "status"}},
       connections_shed_lately{
           r, "quorate_client_connections_shed_lately",
@@ -126,32 +143,26 @@ Server::Server(Registry& r)
                          {"file", "purpose"}},
       version{r,
               "etcd_server_version",
-              "Which version is running. 1 for 'server_version' label with current version.",
+              "1 for the etcd version that this member reports.",
               {"server_version"}},
       go_version{r,
                  "etcd_server_go_version",
-                 "Which Go version server is running with. 1 for 'server_go_version' label with "
-                 "current version.",
+                 "Always 1. The label says that this server is not written in Go.",
                  {"server_go_version"}},
-      id{r,
-         "etcd_server_id",
-         "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.",
-         {"server_id"}},
+      id{r, "etcd_server_id", "1 for this member's ID, in hexadecimal.", {"server_id"}},
       cluster_id{r, "quorate_cluster_id", "1 for the ID of this member's cluster.", {"cluster_id"}},
       cluster_version{r,
                       "etcd_cluster_version",
-                      "Which version is running. 1 for 'cluster_version' label with current "
-                      "cluster version",
+                      "1 for the etcd version that all members speak, and 0 for earlier values.",
                       {"cluster_version"}},
       feature_enabled{r,
                       "etcd_server_feature_enabled",
-                      "Whether or not a feature is enabled. 1 is enabled, 0 is not.",
+                      "1 for each feature gate that is on, and 0 for the others.",
                       {"name", "stage"}},
-      quorate_version{
-          r,
-          "quorate_version",
-          "Which release of Quorate is running. 1 for 'version' label with current release.",
-          {"version"}} {}
+      quorate_version{r,
+                      "quorate_version",
+                      "1 for the release of Quorate that this member runs.",
+                      {"version"}} {}
 
 void Server::count_request(RequestType type, std::string_view client_version) {
   if (client_version != recent_version_) {

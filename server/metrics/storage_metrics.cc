@@ -9,31 +9,33 @@ constexpr Buckets kFromTenMs = Buckets::exponential(0.01, 15);
 
 Disk::Disk(Registry& r)
     : wal_fsync_duration{r, "etcd_disk_wal_fsync_duration_seconds",
-                         "The latency distributions of fsync called by WAL.", kFromOneMs},
+                         "Seconds for one fsync of the WAL. Every write waits for one, so a slow "
+                         "disk shows here first.",
+                         kFromOneMs},
       wal_write_duration{r, "etcd_disk_wal_write_duration_seconds",
-                         "The latency distributions of write called by WAL.", kFromOneMs},
+                         "Seconds to write one batch to the WAL, without its fsync.", kFromOneMs},
       wal_write_bytes{r, "etcd_disk_wal_write_bytes_total",
-                      "Total number of bytes written in WAL."},
+                      "Bytes appended to the WAL since the start."},
       backend_commit_duration{r, "etcd_disk_backend_commit_duration_seconds",
-                              "The latency distributions of commit called by backend.", kFromOneMs},
+                              "Seconds to make one transaction of the backend durable. Long times "
+                              "point to a slow disk.",
+                              kFromOneMs},
       backend_commit_rebalance_duration{
           r, "etcd_debugging_disk_backend_commit_rebalance_duration_seconds",
-          "The latency distributions of commit.rebalance called by bboltdb backend.", kFromOneMs},
-      backend_commit_spill_duration{
-          r, "etcd_debugging_disk_backend_commit_spill_duration_seconds",
-          "The latency distributions of commit.spill called by bboltdb backend.", kFromOneMs},
-      backend_commit_write_duration{
-          r, "etcd_debugging_disk_backend_commit_write_duration_seconds",
-          "The latency distributions of commit.write called by bboltdb backend.", kFromOneMs},
+          "Stays empty: SQLite's commits have no such step.", kFromOneMs},
+      backend_commit_spill_duration{r, "etcd_debugging_disk_backend_commit_spill_duration_seconds",
+                                    "Stays empty: SQLite's commits have no such step.", kFromOneMs},
+      backend_commit_write_duration{r, "etcd_debugging_disk_backend_commit_write_duration_seconds",
+                                    "Stays empty: only a whole commit is timed.", kFromOneMs},
       backend_defrag_duration{r, "etcd_disk_backend_defrag_duration_seconds",
-                              "The latency distribution of backend defragmentation.",
+                              "Seconds for one defragmentation of the backend.",
                               Buckets::exponential(0.1, 13)},
-      backend_snapshot_duration{r, "etcd_disk_backend_snapshot_duration_seconds",
-                                "The latency distribution of backend snapshots.",
-                                Buckets::exponential(0.01, 17)},
+      backend_snapshot_duration{
+          r, "etcd_disk_backend_snapshot_duration_seconds",
+          "Seconds to stream one snapshot of the backend. A slow reader prolongs it.",
+          Buckets::exponential(0.01, 17)},
       defrag_inflight{r, "etcd_disk_defrag_inflight",
-                      "Whether or not defrag is active on the member. 1 means active, 0 means "
-                      "not."},
+                      "1 while this member defragments its backend, and 0 otherwise."},
       wal_wait{r, "quorate_disk_wal_wait_seconds",
                "How long WAL writes have been pending without one completing."},
       available_bytes{
@@ -46,18 +48,18 @@ Disk::Disk(Registry& r)
 
 Snap::Snap(Registry& r)
     : fsync_duration{r, "etcd_snap_fsync_duration_seconds",
-                     "The latency distributions of fsync called by snap.", kFromOneMs},
-      db_fsync_duration{r, "etcd_snap_db_fsync_duration_seconds",
-                        "The latency distributions of fsyncing .snap.db file", kFromOneMs},
+                     "Stays empty: this server writes no .snap files.", kFromOneMs},
+      db_fsync_duration{
+          r, "etcd_snap_db_fsync_duration_seconds",
+          "Seconds from the last byte of a leader's snapshot until its file is durable.",
+          kFromOneMs},
       db_save_total_duration{r, "etcd_snap_db_save_total_duration_seconds",
-                             "The total latency distributions of v3 snapshot save",
+                             "Seconds to receive and store one snapshot from the leader.",
                              Buckets::exponential(0.1, 10)},
       save_marshalling_duration{r, "etcd_debugging_snap_save_marshalling_duration_seconds",
-                                "The marshalling cost distributions of save called by snapshot.",
-                                kFromOneMs},
+                                "Stays empty: this server writes no .snap files.", kFromOneMs},
       save_total_duration{r, "etcd_debugging_snap_save_total_duration_seconds",
-                          "The total latency distributions of save called by snapshot.",
-                          kFromOneMs} {}
+                          "Stays empty: this server writes no .snap files.", kFromOneMs} {}
 
 Backup::Backup(Registry& r)
     : interval{r, "quorate_backup_interval_seconds",
@@ -88,76 +90,95 @@ Backup::Backup(Registry& r)
           "Size of the changes that this member keeps until they are uploaded to --backup-url."} {}
 
 Mvcc::Mvcc(Registry& r)
-    : put{r, "etcd_mvcc_put_total", "Total number of puts seen by this member."},
-      del{r, "etcd_mvcc_delete_total", "Total number of deletes seen by this member."},
-      range{r, "etcd_mvcc_range_total", "Total number of ranges seen by this member."},
-      txn{r, "etcd_mvcc_txn_total", "Total number of txns seen by this member."},
-      keys{r, "etcd_debugging_mvcc_keys_total", "Total number of keys."},
+    : put{r, "etcd_mvcc_put_total",
+          "Puts that this member has applied, including those in transactions."},
+      del{r, "etcd_mvcc_delete_total",
+          "Keys that were deleted on this member, by a request or with their lease."},
+      range{r, "etcd_mvcc_range_total", "Reads of a key or a range that this member has served."},
+      txn{r, "etcd_mvcc_txn_total", "Transactions that this member has applied."},
+      keys{r, "etcd_debugging_mvcc_keys_total",
+           "Keys that exist at the current revision. The index in memory grows with them."},
       total_put_size{r, "etcd_debugging_mvcc_total_put_size_in_bytes",
-                     "The total size of put kv pairs seen by this member."},
-      current_revision{r, "etcd_debugging_mvcc_current_revision", "The current revision of store."},
+                     "Bytes of the keys and values in all puts since the start."},
+      current_revision{
+          r, "etcd_debugging_mvcc_current_revision",
+          "Newest revision on this member. A member that stays below the others lags."},
       compact_revision{r, "etcd_debugging_mvcc_compact_revision",
-                       "The revision of the last compaction in store.", -1},
-      watch_stream{r, "etcd_debugging_mvcc_watch_stream_total", "Total number of watch streams."},
-      watcher{r, "etcd_debugging_mvcc_watcher_total", "Total number of watchers."},
+                       "Revision at which the history begins, or -1 before the first compaction. "
+                       "While it does not rise, the history grows.",
+                       -1},
+      watch_stream{r, "etcd_debugging_mvcc_watch_stream_total",
+                   "Watch streams that are open on this member."},
+      watcher{r, "etcd_debugging_mvcc_watcher_total",
+              "Watches in all open streams. Endless growth means that a client leaks them."},
       slow_watcher{r, "etcd_debugging_mvcc_slow_watcher_total",
-                   "Total number of unsynced slow watchers."},
-      pending_events{r, "etcd_debugging_mvcc_pending_events_total",
-                     "Total number of pending events to be sent."},
-      events{r, "etcd_debugging_mvcc_events_total", "Total number of events sent by this member."},
-      index_compaction_pause{r, "etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds",
-                             "Bucketed histogram of index compaction pause duration.",
-                             Buckets::exponential(0.5, 14)},
+                   "Watches that are behind the newest revision. If it stays high, clients read "
+                   "too slowly."},
+      pending_events{
+          r, "etcd_debugging_mvcc_pending_events_total",
+          "Events that are queued for watchers. If it stays high, clients read too slowly."},
+      events{r, "etcd_debugging_mvcc_events_total", "Events that watchers got from this member."},
+      index_compaction_pause{
+          r, "etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds",
+          "Milliseconds for one slice of the index's compaction. Requests wait meanwhile.",
+          Buckets::exponential(0.5, 14)},
       db_total_size{r, "etcd_mvcc_db_total_size_in_bytes",
-                    "Total size of the underlying database physically allocated in bytes."},
-      db_total_size_in_use{r, "etcd_mvcc_db_total_size_in_use_in_bytes",
-                           "Total size of the underlying database logically in use in bytes."},
-      db_compaction_last{r, "etcd_debugging_mvcc_db_compaction_last",
-                         "The unix time of the last db compaction. Resets to 0 on start."},
+                    "Bytes of the backend's file, including its free pages."},
+      db_total_size_in_use{
+          r, "etcd_mvcc_db_total_size_in_use_in_bytes",
+          "Bytes of the backend's pages that hold data. Near the quota, compact or delete keys."},
+      db_compaction_last{
+          r, "etcd_debugging_mvcc_db_compaction_last",
+          "When the last compaction finished, in Unix seconds; 0 if none has since the start."},
       db_compaction_keys{r, "etcd_debugging_mvcc_db_compaction_keys_total",
-                         "Total number of db keys compacted."},
-      db_compaction_pause{r, "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-                          "Bucketed histogram of db compaction pause duration.",
-                          Buckets::exponential(1, 13)},
-      db_compaction_total{r, "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
-                          "Bucketed histogram of db compaction total duration.",
-                          Buckets::exponential(100, 14)},
+                         "Old revisions of keys that compactions have removed."},
+      db_compaction_pause{
+          r, "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
+          "Milliseconds that a compaction took to delete its rows from the backend.",
+          Buckets::exponential(1, 13)},
+      db_compaction_total{
+          r, "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
+          "Milliseconds for one whole compaction. It grows with the history that is removed.",
+          Buckets::exponential(100, 14)},
       db_open_read_transactions{r, "etcd_mvcc_db_open_read_transactions",
-                                "The number of currently open read transactions"},
+                                "Always 0. It exists for etcd's dashboards."},
       hash_duration{r, "etcd_mvcc_hash_duration_seconds",
-                    "The latency distribution of storage hash operation.", kFromTenMs},
+                    "Seconds to compute the hash for one Hash request.", kFromTenMs},
       hash_rev_duration{r, "etcd_mvcc_hash_rev_duration_seconds",
-                        "The latency distribution of storage hash by revision operation.",
+                        "Seconds to hash the keys' history up to a revision, as HashKV does.",
                         kFromTenMs} {
   // Names of etcd 3.4, which dashboards still ask for.
-  r.add("etcd_debugging_mvcc_put_total", "Total number of puts seen by this member.", put);
-  r.add("etcd_debugging_mvcc_delete_total", "Total number of deletes seen by this member.", del);
-  r.add("etcd_debugging_mvcc_range_total", "Total number of ranges seen by this member.", range);
-  r.add("etcd_debugging_mvcc_txn_total", "Total number of txns seen by this member.", txn);
+  r.add("etcd_debugging_mvcc_put_total", "The former name of etcd_mvcc_put_total.", put);
+  r.add("etcd_debugging_mvcc_delete_total", "The former name of etcd_mvcc_delete_total.", del);
+  r.add("etcd_debugging_mvcc_range_total", "The former name of etcd_mvcc_range_total.", range);
+  r.add("etcd_debugging_mvcc_txn_total", "The former name of etcd_mvcc_txn_total.", txn);
   r.add("etcd_debugging_mvcc_db_total_size_in_bytes",
-        "Total size of the underlying database physically allocated in bytes.", db_total_size);
+        "The former name of etcd_mvcc_db_total_size_in_bytes.", db_total_size);
 }
 
 Lease::Lease(Registry& r)
-    : granted{r, "etcd_debugging_lease_granted_total", "The total number of granted leases."},
-      revoked{r, "etcd_debugging_lease_revoked_total", "The total number of revoked leases."},
+    : granted{r, "etcd_debugging_lease_granted_total",
+              "Leases that were granted since this member's start."},
+      revoked{r, "etcd_debugging_lease_revoked_total",
+              "Leases that were revoked or have expired since this member's start."},
       renewed{r, "etcd_debugging_lease_renewed_total",
-              "The number of renewed leases seen by the leader."},
-      ttl{r, "etcd_debugging_lease_ttl_total", "Bucketed histogram of lease TTLs.",
+              "Keep-alives that this member has served as the leader."},
+      ttl{r, "etcd_debugging_lease_ttl_total", "TTLs of the granted leases, in seconds.",
           Buckets::exponential(1, 24)} {}
 
 Store::Store(Registry& r)
     : reads{r,
             "etcd_debugging_store_reads_total",
-            "Total number of reads action by (get/getRecursive), local to this member.",
+            "Reads of v2 keys, including failed ones.",
             {"action"}},
       writes{r,
              "etcd_debugging_store_writes_total",
-             "Total number of writes (e.g. set/compareAndDelete) seen by this member.",
+             "Writes of v2 keys, by action, including failed ones.",
              {"action"}},
-      expires{r, "etcd_debugging_store_expires_total", "Total number of expired keys."},
+      expires{r, "etcd_debugging_store_expires_total",
+              "Keys of v2 that were deleted because their TTL ran out."},
       watch_requests{r, "etcd_debugging_store_watch_requests_total",
-                     "Total number of incoming watch requests (new or reestablished)."},
-      watchers{r, "etcd_debugging_store_watchers", "Count of currently active watchers."} {}
+                     "Requests to watch v2 keys. A client that polls sends one for each event."},
+      watchers{r, "etcd_debugging_store_watchers", "Watches of v2 keys that are waiting now."} {}
 
 }  // namespace quorate::metrics

@@ -10,8 +10,9 @@ METRICS_INTRODUCTION = """\
 only in a cluster, with TLS, or after the first such event. `grpc_server_handling_seconds` needs
 `--metrics=extensive`. [Monitoring](../monitoring.md) has alerts and a dashboard.
 
-The `etcd_*` metrics keep etcd's descriptions. [A few](../api.md#health-version-and-metrics) differ
-from etcd's or stay 0, and so do [the `go_*` metrics](../monitoring.md#go-metrics)."""
+The `etcd_*` metrics have etcd's names, types and labels.
+[A few](../api.md#health-version-and-metrics) count differently or stay 0, and so do
+[the `go_*` metrics](../monitoring.md#go-metrics)."""
 # A metric belongs to the first section whose pattern matches the start of its name.
 METRIC_SECTIONS = {
     "Quorate's own metrics": "quorate_(?!backup)",

@@ -35,8 +35,9 @@ Result<tls::CaBundle> ca_bundle_of(const TlsSettings& settings) {
 Result<TlsContext> make_tls_context(const TlsSettings& settings) {
   if (settings.cert_file.empty() != settings.key_file.empty()) {
     return Error{Code::invalid_argument,
-                 "KeyFile and CertFile must both be present[key: " + settings.key_file +
-                     ", cert: " + settings.cert_file + "]"};
+                 settings.key_file.empty()
+                     ? "the certificate " + settings.cert_file + " needs its key; give both files"
+                     : "the key " + settings.key_file + " needs its certificate; give both files"};
   }
   std::optional<tls::Identity> identity;
   if (!settings.cert_file.empty()) {

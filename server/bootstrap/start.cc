@@ -289,8 +289,8 @@ Beginning Start::enter_as_listed(const InitialCluster& cluster) {
   const auto lists = peer::ask_for_members(question);
   if (lists.empty()) {
     throw std::runtime_error{
-        "cannot fetch cluster info from peer urls: could not retrieve cluster information from the "
-        "given URLs" +
+        "no other member of --initial-cluster has sent its member list. Start one, or correct the "
+        "peer URLs" +
         failures};
   }
   const auto find_me = [&](const peer::MemberList& list) {

@@ -67,7 +67,8 @@ Status FeatureGates::set_one(std::string_view name, bool is_on) {
     set(info.feature, is_on);
     return {};
   }
-  return Error{Code::invalid_argument, fmt::format("unrecognized feature gate: {}", name)};
+  return Error{Code::invalid_argument,
+               fmt::format("there is no feature {}; --help lists them", name)};
 }
 
 Status FeatureGates::set(std::string_view list) {
@@ -77,7 +78,7 @@ Status FeatureGates::set(std::string_view list) {
     const auto equals = item.find('=');
     const std::string name{trimmed(item.substr(0, equals))};
     if (equals == std::string::npos) {
-      return Error{Code::invalid_argument, fmt::format("missing bool value for {}", name)};
+      return Error{Code::invalid_argument, fmt::format("write {0}=true or {0}=false", name)};
     }
     const std::string value{trimmed(item.substr(equals + 1))};
     const auto is_on = parse_go_bool(value);

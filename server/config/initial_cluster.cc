@@ -23,7 +23,9 @@ Status check_new_cluster(const Config& config, const membership::InitialCluster&
 
 Status check_existing_cluster(const Config& config, const membership::InitialCluster& cluster) {
   if (uses_discovery_service(config)) {
-    return bad_cluster("discovery URL should not be set when joining existing initial cluster");
+    return bad_cluster(
+        "discovery only forms new clusters; with --initial-cluster-state=existing, list the "
+        "members in --initial-cluster");
   }
   if (const Status named = membership::check_named(cluster, config.member.name); !named) {
     return named;
@@ -37,8 +39,8 @@ Status check_first_start(const Config& config, const membership::ResolveUrl& res
   const auto cluster = membership::parse_initial_cluster(config.cluster.initial_cluster);
   if (!cluster) {
     std::string why = cluster.error().message;
-    if (is_about_url_scheme(why)) why += "; write each member as NAME=http://HOST:PORT";
-    return bad_cluster("error setting up initial cluster: " + why);
+    if (why.ends_with(kUrlLacksScheme)) why += ". Each member has the form NAME=URL";
+    return bad_cluster("--initial-cluster: " + why);
   }
   return joins ? check_existing_cluster(config, *cluster)
                : check_new_cluster(config, *cluster, resolve);

@@ -13,7 +13,7 @@ using membership::ResolveUrl;
 [[nodiscard]] bool uses_discovery_service(const Config& config);
 
 // etcd's checks before it forms a cluster: the list has this member with its advertised peer URLs,
-// and no URL occurs twice. The errors have etcd's texts.
+// and no URL occurs twice.
 Status check_new_cluster(const Config& config, const membership::InitialCluster& cluster,
                          const ResolveUrl& resolve);
 // The checks before a member joins a cluster. The peer URLs are compared later, with those the

@@ -2,7 +2,7 @@
 config_lib = static_library(
   'config',
   'flags/assign.cc',
-  'load/check.cc',
+  'flags/rules.cc',
   'load/check_logging.cc',
   'load/check_start.cc',
   'flags/derive.cc',

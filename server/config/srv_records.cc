@@ -70,7 +70,7 @@ class Records {
 
   void failed(const std::string& service, const Error& error) {
     if (!errors_.empty()) errors_ += " and ";
-    errors_ += fmt::format("error querying DNS SRV records for _{} {}", service, error.message);
+    errors_ += fmt::format("no SRV records for _{} ({})", service, error.message);
   }
 
   const Config& config_;
@@ -93,7 +93,8 @@ Result<std::string> find_initial_cluster(const Config& config, const LookUpServi
   records.add("http", "etcd-server");
   if (records.members().empty()) return Error{Code::unavailable, records.errors()};
   if (!records.has_own()) {
-    return Error{Code::not_found, fmt::format("cannot find local etcd member {} in SRV records",
+    return Error{Code::not_found, fmt::format("no SRV record matches --initial-advertise-peer-urls "
+                                              "of member {}; add one, or correct the flag",
                                               go_quoted(config.member.name))};
   }
   return join_commas(records.members());

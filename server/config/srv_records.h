@@ -18,7 +18,7 @@ using LookUpService = std::function<Result<std::vector<ServiceHost>>(const std::
 // The members behind _etcd-server-ssl._tcp.DOMAIN (https) and _etcd-server._tcp.DOMAIN (http), in
 // the form of --initial-cluster. With --discovery-srv-name=X the services are _etcd-server-ssl-X
 // and so on. The record that leads to one of our own peer URLs gets our name, the others numbers:
-// members learn each other's names later. The errors have etcd's texts.
+// members learn each other's names later.
 Result<std::string> find_initial_cluster(const Config& config, const LookUpService& look_up,
                                          const membership::ResolveUrl& resolve, const Log& log);
 

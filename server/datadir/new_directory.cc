@@ -121,7 +121,8 @@ Status NewDirectory::check(const Layout& place) {
   }
   if (!is_free(place.root, place)) {
     return Error{Code::already_exists,
-                 "data-dir " + go_quoted(place.root.string()) + " not empty or could not be read"};
+                 "data-dir " + go_quoted(place.root.string()) +
+                     " is not empty, or is unreadable; choose a new directory"};
   }
   if (!is_free(place.wal, place)) {
     return Error{Code::already_exists, "wal-dir " + go_quoted(place.wal.string()) + " exists"};

@@ -31,8 +31,7 @@ inline constexpr std::string_view kUnfinishedEnding = ".quorate.part";
 
 class NewDirectory {
  public:
-  // The directories must be missing or hold no data; lost+found and a LOCK are allowed. The errors
-  // have etcd's texts: `data-dir "d" not empty or could not be read`, `wal-dir "w" exists`.
+  // The directories must be missing or hold no data; lost+found and a LOCK are allowed.
   static Status check(const Layout& place);
   // Calls check(), and removes the unfinished files of an earlier process.
   static Result<std::unique_ptr<NewDirectory>> begin(const Layout& place);

@@ -53,16 +53,17 @@ Status check_advertised(std::string_view name, std::vector<Url> advertised,
   const std::string list = join_commas(url_texts(advertised));
   const auto undeclared = missing(described, advertised, std::string{name} + '=');
   if (!undeclared.empty()) {
-    return bad(fmt::format(
-        "--initial-cluster has {} but missing from --initial-advertise-peer-urls={} ({})",
-        join_commas(undeclared), list, why));
+    return bad(
+        fmt::format("--initial-cluster has {}, which --initial-advertise-peer-urls={} lacks ({}); "
+                    "give both the same URLs",
+                    join_commas(undeclared), list, why));
   }
   const std::string own = initial_cluster_text({{std::string{name}, advertised}});
   const auto undescribed = missing(advertised, described, "");
   if (!undescribed.empty()) {
-    return bad(
-        fmt::format("--initial-advertise-peer-urls has {} but missing from --initial-cluster={}",
-                    join_commas(undescribed), own));
+    return bad(fmt::format(
+        "--initial-advertise-peer-urls has {}, which --initial-cluster lacks; write {} there",
+        join_commas(undescribed), own));
   }
   return bad(
       fmt::format("failed to resolve {} to match --initial-cluster={} ({})", list, own, why));
@@ -95,7 +96,7 @@ std::string initial_cluster_text(const InitialCluster& cluster) {
 
 Status check_named(const InitialCluster& cluster, std::string_view name) {
   if (cluster.contains(name)) return {};
-  return bad(fmt::format("couldn't find local name {} in the initial cluster configuration",
+  return bad(fmt::format("--initial-cluster has no member {}; add this member, or correct --name",
                          go_quoted(name)));
 }
 
@@ -105,7 +106,7 @@ Status check_duplicates(const InitialCluster& cluster) {
     for (const Url& url : urls) {
       if (seen.insert(url.text()).second) continue;
       return bad(
-          fmt::format("initial cluster {} has duplicate url", initial_cluster_text(cluster)));
+          fmt::format("--initial-cluster has {} twice; give each member its own URL", url.text()));
     }
   }
   return {};

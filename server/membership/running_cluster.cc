@@ -11,23 +11,16 @@
 namespace quorate::membership {
 namespace {
 
-// As Go prints it: &{ID:1a RaftAttributes:{PeerURLs:[http://a:2380] IsLearner:false} Attributes:..}
-std::string go_text_of(const Member& member) {
-  return fmt::format(
-      "&{{ID:{} RaftAttributes:{{PeerURLs:[{}] IsLearner:{}}} Attributes:{{Name:{} "
-      "ClientURLs:[{}]}}}}",
-      to_hex(member.id), fmt::join(member.peer_urls, " "), member.is_learner, member.name,
-      fmt::join(member.client_urls, " "));
-}
-
 Error no_match(const RunningCluster& cluster, const std::string& why) {
   std::vector<std::string> members;
-  members.reserve(cluster.members.size());
-  for (const Member& member : cluster.members) members.push_back(go_text_of(member));
+  for (const Member& member : cluster.members) {
+    const std::string name = member.name.empty() ? "(unstarted)" : member.name;
+    for (const std::string& url : member.peer_urls) members.push_back(name + '=' + url);
+  }
   return {Code::invalid_argument,
-          fmt::format("error validating peerURLs {{ClusterID:{} Members:[{}] RemovedMemberIDs:[]}}"
-                      ": {}",
-                      to_hex(cluster.id), fmt::join(members, " "), why)};
+          fmt::format("--initial-cluster differs from the running cluster {}: {}. Run `member add` "
+                      "first, and list exactly the cluster's members. It has {}",
+                      to_hex(cluster.id), why, fmt::join(members, ","))};
 }
 
 std::vector<Url> urls_of(const Member& member) {
@@ -49,7 +42,7 @@ Result<Member> find_joining(const RunningCluster& cluster, const InitialCluster&
   const Member* joining = nullptr;
   for (const Member& member : cluster.members) {
     const std::vector<Url> urls = urls_of(member);
-    std::string last_error = "<nil>";
+    std::string last_error;
     const auto found = std::ranges::find_if(described, [&](const auto& each) {
       const Status same = check_same_urls(urls, each.second, resolve);
       if (!same) last_error = same.error().message;
@@ -57,9 +50,8 @@ Result<Member> find_joining(const RunningCluster& cluster, const InitialCluster&
     });
     if (found == described.end()) {
       return no_match(cluster,
-                      fmt::format("PeerURLs: no match found for existing member ({}, "
-                                  "[{}]), last resolver error ({})",
-                                  to_hex(member.id), fmt::join(member.peer_urls, " "), last_error));
+                      fmt::format("its member {} at {} is not listed ({})", to_hex(member.id),
+                                  fmt::join(member.peer_urls, ","), last_error));
     }
     if (found->first == name) joining = &member;
   }

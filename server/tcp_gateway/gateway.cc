@@ -226,9 +226,9 @@ class Gateway {
       throw std::runtime_error{"failed to resolve endpoint host: " + found->error().message};
     }
     if (std::ranges::any_of(**found, [this](const auto& each) { return reaches(each, own_); })) {
-      throw std::runtime_error{"SRV or endpoint (" + address_of(target) +
-                               ") should not resolve to the gateway listen addr (" +
-                               settings_.listen_address + ")"};
+      throw std::runtime_error{"the endpoint " + address_of(target) +
+                               " is this gateway's own address, " + settings_.listen_address +
+                               "; change --listen-addr or --endpoints"};
     }
   }
 
@@ -282,8 +282,7 @@ class Gateway {
       ::close(result->descriptor);
       return activate(target);
     }
-    say_failure("failed to activate endpoint (stay inactive for another interval)", target,
-                result.error());
+    say_failure("the endpoint is still unreachable", target, result.error());
   }
 
   void activate(std::size_t target) {

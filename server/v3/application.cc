@@ -68,14 +68,9 @@ net::ResponderPtr open_misdirected(net::ExchangePtr exchange, std::string_view a
   const std::string host{http::host_of(authority)};
   return http::open_text_handler(
       std::move(exchange), 421,
-      "\netcd received your request, but the Host header was unrecognized.\n\n"
-      "To fix this, choose one of the following options:\n"
-      "- Enable TLS, then any HTTPS request will be allowed.\n"
-      "- Add the hostname you want to use to the whitelist in settings.\n"
-      "  - e.g. etcd --host-whitelist \"" +
-          host +
-          "\"\n\nThis requirement has been added to help prevent \"DNS Rebinding\" attacks "
-          "(CVE-2018-5702).\n\n");
+      "This server does not accept the host name \"" + host +
+          "\" without TLS. That keeps web pages from reaching it by DNS rebinding.\n"
+          "Connect with https, or add the name to the server's --host-whitelist.\n");
 }
 
 }  // namespace

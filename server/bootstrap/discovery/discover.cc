@@ -112,7 +112,7 @@ class Search {
   membership::InitialCluster form(const std::vector<Registration>& members) {
     auto cluster = cluster_of(members);
     if (!cluster) give_up(cluster.error());
-    log_.info("found all needed peers from discovery service",
+    log_.info("all initial members have registered for discovery",
               {{"found-peers", std::uint64_t{members.size()}},
                {"cluster", membership::initial_cluster_text(*cluster)}});
     return std::move(*cluster);

@@ -115,7 +115,7 @@ void correct_bcrypt_cost(AuthConfig& auth, const Log& log) {
   constexpr std::uint64_t kMost = 31;
   if (auth.bcrypt_cost >= kLeast && auth.bcrypt_cost <= kMost) return;
   const std::uint64_t instead = AuthConfig{}.bcrypt_cost;
-  log.warn("use default bcrypt cost instead of the invalid given cost",
+  log.warn("--bcrypt-cost is out of range, so the default applies",
            {{"min-cost", kLeast},
             {"max-cost", kMost},
             {"default-cost", instead},

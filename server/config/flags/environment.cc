@@ -119,8 +119,7 @@ void apply_environment(FlagSet& flags, const std::vector<std::string>& environme
     const std::string_view variable = std::string_view{entry}.substr(0, entry.find('='));
     if (shadowed.contains(variable)) {
       const std::string reason =
-          "conflicting environment variable is shadowed by corresponding command-line flag (either "
-          "unset environment variable or disable flag))";
+          std::string{variable} + " conflicts with its flag; unset the variable, or omit the flag";
       log.fatal(reason, {{"environment-variable", variable}});
       ConfigError error{kExitRefused, reason};
       error.is_logged = true;

@@ -242,8 +242,8 @@ void apply_one(FlagSet& flags, const ServerFlag& flag, const std::string& key,
   if (!is_list_of_urls(flag)) {
     refuse(fmt::format("invalid value {} for {}: {}", go_quoted(*text), key, done.error().message));
   }
-  ConfigError error{kExitRefused, fmt::format("unexpected error setting up {}: {}", flag.name,
-                                              done.error().message)};
+  ConfigError error{kExitRefused,
+                    fmt::format("invalid value for {}: {}", flag.name, done.error().message)};
   error.err = std::string{error.what()} + "\n";
   throw error;
 }

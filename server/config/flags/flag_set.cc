@@ -98,10 +98,8 @@ void FlagSet::check_spellings() const {
   for (const ServerFlag& flag : table_) {
     if (const auto* gate = std::get_if<Gate>(&flag.target)) check_gate(flag, *gate);
     if (!flag.old_name.empty() && is_set(flag.old_name) && is_set(flag.name)) {
-      throw ConfigError{kExitRefused,
-                        fmt::format("cannot set --{0} and --{1} at the same time, please use --{1} "
-                                    "only",
-                                    flag.old_name, flag.name)};
+      throw ConfigError{kExitRefused, fmt::format("--{0} is the former name of --{1}; remove --{0}",
+                                                  flag.old_name, flag.name)};
     }
   }
 }
@@ -116,9 +114,8 @@ void FlagSet::check_gate(const ServerFlag& flag, const Gate& gate) const {
     if (trimmed(std::string_view{item}.substr(0, equals)) != feature) continue;
     const auto wanted = fmt::format("--feature-gates={}={}", feature, item.substr(equals + 1));
     throw ConfigError{kExitRefused,
-                      fmt::format("cannot specify both flags: --{}={} and {} at the same time, "
-                                  "please just use {}",
-                                  flag.name, old->second, wanted, wanted)};
+                      fmt::format("--{0}={1} and {2} set the same feature; remove --{0}", flag.name,
+                                  old->second, wanted)};
   }
 }
 

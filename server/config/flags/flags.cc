@@ -31,7 +31,8 @@ Flags member_flags(Config& c) {
       {"data-dir", &c.member.data_dir, "Path of the data directory; empty means <name>.etcd.", g},
       {"wal-dir", &c.member.wal_dir,
        "Directory of the write-ahead log (WAL); empty keeps the WAL in the data directory.", g},
-      {"listen-peer-urls", &c.listen.peer_urls, "URLs to listen on for peer traffic.", g},
+      {"listen-peer-urls", &c.listen.peer_urls,
+       "URLs at which this member accepts connections from the other members.", g},
       {"listen-client-urls", &c.listen.client_urls,
        "URLs to listen on for clients: gRPC, the JSON gateway and the other HTTP paths.", g},
       {"listen-client-http-urls", &c.listen.client_http_urls,
@@ -417,7 +418,7 @@ Flags logging_flags(Config& c) {
   constexpr Group g = Group::logging;
   return {
       {"log-level", &c.log.level_name,
-       "Lowest level to log: debug, info, warn, error, panic or fatal.", g},
+       "Lowest level to log. From the highest: fatal, panic, error, warn, info, debug.", g},
       {"log-outputs", StringSet{&c.log.outputs},
        "Log destinations: default (standard error), stderr, stdout, systemd/journal or file paths.",
        g},

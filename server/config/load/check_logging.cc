@@ -18,12 +18,12 @@ bool is_file(const std::string& output) {
 void check_outputs(const LogConfig& log) {
   const auto& outputs = log.outputs;
   if (outputs.size() > 1 && std::find(outputs.begin(), outputs.end(), "default") != outputs.end()) {
-    refuse("multi logoutput for \"default\" is not supported yet");
+    refuse("--log-outputs cannot combine default with other outputs; write stderr instead");
   }
   if (!log.enable_rotation) return;
   const auto files = std::count_if(outputs.begin(), outputs.end(), is_file);
   if (files > 1 || (outputs.size() == 1 && files == 0)) {
-    refuse("--log-outputs requires a single file path when --enable-log-rotation is set");
+    refuse("--enable-log-rotation rotates one file; name exactly one in --log-outputs");
   }
 }
 
@@ -32,16 +32,16 @@ void take(const json::Value& object, std::string_view key, T& to) {
   if (object[key].is_null_or_missing()) return;
   const auto value = object[key].as<T>();
   const char* const wanted = std::same_as<T, bool> ? "true or false" : "a whole number";
-  if (!value) refuse(fmt::format("invalid log rotation config: {} must be {}", key, wanted));
+  if (!value) refuse(fmt::format("--log-rotation-config-json: {} must be {}", key, wanted));
   to = *value;
 }
 
 LogRotation parse_rotation(const std::string& text) {
   const auto object = json::Value::parse(text);
   if (!object.exists()) {
-    refuse("improperly formatted log rotation config: " + go_quoted(text) + " is not valid JSON");
+    refuse("--log-rotation-config-json: " + go_quoted(text) + " is not valid JSON");
   }
-  if (!object.is_object()) refuse("invalid log rotation config: an object is expected");
+  if (!object.is_object()) refuse("--log-rotation-config-json must be a JSON object");
   LogRotation rotation;
   take(object, "maxsize", rotation.max_megabytes);
   take(object, "maxage", rotation.max_days);
@@ -58,8 +58,7 @@ LogRotation parse_rotation(const std::string& text) {
 }  // namespace
 
 void check_logging(LogConfig& log) {
-  if (log.logger == "capnslog") refuse("--logger=capnslog is removed in v3.5");
-  if (log.logger != "zap") refuse("unknown logger option " + go_quoted(log.logger));
+  if (log.logger != "zap") refuse("--logger cannot be " + go_quoted(log.logger) + "; omit it");
   check_outputs(log);
   if (log.enable_rotation) log.rotation = parse_rotation(log.rotation_json);
   const auto level = parse_log_level(log.level_name);
@@ -70,7 +69,7 @@ void check_logging(LogConfig& log) {
   }
   log.level = log.debug ? LogLevel::debug : *level;
   if (log.format_name != "json" && log.format_name != "console") {
-    refuse(fmt::format("unknown log format: {}, supported values json, console", log.format_name));
+    refuse("--log-format cannot be " + go_quoted(log.format_name) + "; write json or console");
   }
   log.format = log.format_name == "json" ? LogFormat::json : LogFormat::console;
 }

@@ -58,37 +58,38 @@ bool can_serve_tls(const TlsConfig& tls) {
   return tls.has_certificate() || tls.auto_tls;
 }
 
-void check_pair(const TlsConfig& tls) {
+// `side` begins the names of the flags: "--" or "--peer-".
+void check_pair(const TlsConfig& tls, std::string_view side) {
   if (tls.has_certificate() && (tls.cert_file.empty() || tls.key_file.empty())) {
-    refuse(fmt::format("KeyFile and CertFile must both be present[key: {}, cert: {}]", tls.key_file,
-                       tls.cert_file));
+    refuse(fmt::format("{0}cert-file and {0}key-file need each other: set both", side));
   }
   if (tls.client_cert_file.empty() != tls.client_key_file.empty()) {
     refuse(
-        fmt::format("ClientKeyFile and ClientCertFile must both be present or both absent: "
-                    "key: {}, cert: {}]",
-                    tls.client_key_file, tls.client_cert_file));
+        fmt::format("{0}client-cert-file and {0}client-key-file need each other: set both", side));
   }
   if (!tls.allowed_cns.empty() && !tls.allowed_hostnames.empty()) {
-    refuse(
-        fmt::format("AllowedCNs and AllowedHostnames are mutually exclusive (cns={}, hostnames={})",
-                    go_quoted_list(tls.allowed_cns), go_quoted_list(tls.allowed_hostnames)));
+    refuse(fmt::format(
+        "certificates can be allowed by CN or by host name, not both: remove {} or {}",
+        side == "--" ? "client-transport-security/allowed-cn" : "--peer-cert-allowed-cn",
+        side == "--" ? "--client-cert-allowed-hostname" : "--peer-cert-allowed-hostname"));
   }
 }
 
+[[noreturn]] void refuse_without_certificate(const Url& url, std::string_view side) {
+  refuse(fmt::format("{1} needs a certificate: set {0}cert-file and {0}key-file, or {0}auto-tls",
+                     side, url.text()));
+}
+
 // A plain address beside certificates is allowed, and often a mistake.
-void warn_of_plain(const Url& url, const TlsConfig& tls, std::string_view scheme,
-                   std::string_view side, std::string_view flag, const Log& log) {
+void warn_of_plain(const Url& url, const TlsConfig& tls, std::string_view field,
+                   std::string_view side, const Log& log) {
   if (can_serve_tls(tls)) {
-    log.warn(fmt::format("scheme is {} while key and cert files are present; ignoring key and cert "
-                         "files",
-                         scheme),
-             {{side, url.text()}});
+    log.warn("this URL has no TLS, although there is a certificate; write https to use it",
+             {{field, url.text()}});
   }
   if (tls.client_cert_auth) {
-    log.warn(fmt::format("scheme is {} while {} is enabled; ignoring client cert auth for this URL",
-                         scheme, flag),
-             {{side, url.text()}});
+    log.warn(fmt::format("this URL has no TLS, so {}client-cert-auth does not protect it", side),
+             {{field, url.text()}});
   }
 }
 
@@ -107,38 +108,34 @@ void check_peer_files(const TlsConfig& tls) {
 }
 
 void check_peer_listeners(const Config& c, const Log& log) {
-  if (c.peer_tls.has_certificate()) check_pair(c.peer_tls);
+  if (c.peer_tls.has_certificate()) check_pair(c.peer_tls, "--peer-");
   check_peer_files(c.peer_tls);
   if (c.peer_tls.auto_tls && c.peer_tls.has_certificate()) {
-    log.warn("ignoring peer auto TLS since certs given");
+    log.warn("--peer-auto-tls has no effect beside --peer-cert-file");
   }
   for (const Url& url : c.listen.peer_urls) {
     if (!url.is_tls()) {
-      warn_of_plain(url, c.peer_tls, "HTTP", "peer-url", "--peer-client-cert-auth", log);
+      warn_of_plain(url, c.peer_tls, "peer-url", "--peer-", log);
     } else if (!can_serve_tls(c.peer_tls)) {
-      refuse(fmt::format("cannot listen on TLS for {}: KeyFile and CertFile are not presented",
-                         url.is_unix() ? url.socket_path() : url.host()));
+      refuse_without_certificate(url, "--peer-");
     }
   }
 }
 
 void check_client_listeners(const Config& c, const Log& log) {
   if (c.client_tls.has_certificate() && has_tls(c.listen.client_side_urls())) {
-    check_pair(c.client_tls);
+    check_pair(c.client_tls, "--");
   }
   if (c.client_tls.auto_tls && c.client_tls.has_certificate()) {
-    log.warn("ignoring client auto TLS since certs given");
+    log.warn("--auto-tls has no effect beside --cert-file");
   }
   std::vector<Url> all = c.listen.client_urls;
   all.insert(all.end(), c.listen.client_http_urls.begin(), c.listen.client_http_urls.end());
   for (const Url& url : all) {
     if (!url.is_tls()) {
-      warn_of_plain(url, c.client_tls, "http or unix", "client-url", "--client-cert-auth", log);
+      warn_of_plain(url, c.client_tls, "client-url", "--", log);
     } else if (!can_serve_tls(c.client_tls)) {
-      refuse(
-          fmt::format("TLS key/cert (--cert-file, --key-file) must be provided for client url "
-                      "{} with HTTPS scheme",
-                      url.text()));
+      refuse_without_certificate(url, "--");
     }
   }
   const auto& grpc = c.listen.client_urls;
@@ -147,10 +144,9 @@ void check_client_listeners(const Config& c, const Log& log) {
       return other.socket_path() == url.socket_path();
     });
     if (is_taken) {
-      refuse(
-          fmt::format("cannot bind both --listen-client-urls and --listen-client-http-urls on "
-                      "the same url {}",
-                      url.text()));
+      refuse(fmt::format(
+          "--listen-client-urls already has {}; give --listen-client-http-urls another port",
+          url.text()));
     }
   }
 }
@@ -196,7 +192,7 @@ void enforce_certificate_rules(Config& c, const Log& log) {
 void check_metrics_listeners(const Config& c) {
   for (const Url& url : c.listen.metrics_urls) {
     if (!url.is_tls() || can_serve_tls(c.client_tls)) continue;
-    refuse("client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url");
+    refuse_without_certificate(url, "--");
   }
 }
 
@@ -209,7 +205,9 @@ void warn_of_large_requests(const ClientLimits& limits, const Log& log) {
 
 void check_cipher_suites(const TlsPolicy& policy) {
   for (const std::string& name : policy.cipher_suites) {
-    if (!is_cipher_suite(name)) refuse("unexpected TLS cipher suite " + go_quoted(name));
+    if (!is_cipher_suite(name))
+      refuse("--cipher-suites has the unknown name " + go_quoted(name) +
+             "; write IANA's names, such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256");
   }
 }
 
@@ -227,8 +225,8 @@ std::optional<std::int64_t> bare_number(std::string_view text) {
 std::chrono::nanoseconds retention_duration(const std::string& text) {
   const auto duration = parse_duration(text);
   if (!duration) {
-    refuse(fmt::format("error parsing CompactionRetention: {}; write a whole number, or {}",
-                       duration.error().message, kDurationForms));
+    refuse(fmt::format("--auto-compaction-retention cannot be {}; write a whole number, or {}",
+                       go_quoted(text), kDurationForms));
   }
   if (duration->count() < 0) {
     refuse(fmt::format("--auto-compaction-retention must not be negative (set to {})", text));

@@ -18,6 +18,7 @@
 #include "server/config/flags/help.h"
 #include "server/config/flags/join_settings.h"
 #include "server/config/flags/no_effect.h"
+#include "server/config/flags/rules.h"
 #include "server/config/flags/secrets.h"
 #include "server/config/load/check.h"
 #include "server/config/load/ignored_protection.h"
@@ -138,10 +139,8 @@ std::vector<ValueWarning> read_file(Loaded& to, const std::string& path,
                 {{"key", loggable({}, each.key)}, {"reason", each.reason}});
   }
   check_protection_in_file(to.config, values, ignored);
-  to.log.info(
-      "loaded server configuration, other configuration command line flags and environment "
-      "variables will be ignored if provided",
-      {{"path", path}});
+  to.log.info("read the configuration file, which replaces all flags and variables",
+              {{"path", path}});
   return warnings;
 }
 
@@ -248,7 +247,7 @@ ImageStart image_start(const std::vector<std::string>& environment) {
 void check_file_descriptors(std::uint64_t limit, const Log& log) {
   if (limit > kFileDescriptorsReserved) return;
   ConfigError error{kExitRefused,
-                    "file descriptor limit of etcd process is too low; please set higher"};
+                    "the limit of open files is too low; raise it with ulimit -n or LimitNOFILE"};
   log.fatal(std::string{error.what()},
             {{"limit", limit}, {"recommended-limit", kFileDescriptorsReserved}});
   error.is_logged = true;
@@ -278,14 +277,14 @@ void check_against_machine(Config& config, DataState data, const Surroundings& a
                            const Log& log) {
   check_start(config, log);
   if (data == DataState::present && uses_discovery_service(config)) {
-    log.warn("discovery token is ignored since cluster already initialized; valid logs are found");
+    log.warn("discovery is skipped, because the data directory already names the members");
   }
   if (data == DataState::present) return;  // the data directory defines the members
   if (config.join.is_given()) return check_first_join(config);
   const ResolveUrl resolve = patient(around.resolve, log);
   if (!config.discovery.srv.empty()) {
     auto found = find_initial_cluster(config, around.look_up_service, resolve, log);
-    if (!found) refuse("error setting up initial cluster: " + found.error().message);
+    if (!found) refuse("--discovery-srv: " + found.error().message);
     config.cluster.initial_cluster = std::move(*found);
   }
   const Status checked = check_first_start(config, resolve);

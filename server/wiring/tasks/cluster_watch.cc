@@ -135,7 +135,7 @@ void ClusterWatch::stop() {
 // The member's data is of no use to any cluster.
 void log_removal(const Log& log) {
   log.warn("server error", {{"error", "the member has been permanently removed from the cluster"}});
-  log.warn("data-dir used by this member must be removed",
+  log.warn("this data directory is of no further use",
            {{"advice", "To rejoin as a new member, move it away and start with --join."}});
 }
 

@@ -294,7 +294,7 @@ class StartScripts(SwapCase):
     def test_a_variable_that_the_script_does_not_export(self):
         self.assert_keys(self.filled(
             "v:/srv", "ETCD_DATA_DIR=/srv; exec /server --data-dir=$ETCD_DATA_DIR"), "old")
-        self.assertIn("conflicting environment variable", self.refused(
+        self.assertIn("conflicts with its flag", self.refused(
             Service(variables=["ETCD_DATA_DIR=/srv"], command=["--data-dir=/srv2"])))
 
     def test_a_new_store_can_still_be_created_next_to_one_of_etcd(self):

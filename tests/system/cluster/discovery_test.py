@@ -33,7 +33,7 @@ def check_refusal(program):
     stranger = ClusterMember(program, own_names.folder(), "stranger", f"--discovery-srv={DOMAIN}")
     stranger.advertises(stranger.peer_url)
     stranger.spawn()
-    expected = 'cannot find local etcd member \\"stranger\\" in SRV records'
+    expected = 'no SRV record matches --initial-advertise-peer-urls of member \\"stranger\\"'
     if stranger.process.wait(timeout=60) != 1 or expected not in stranger.log():
         raise Wrong(f"a member without a record did not end with {expected}")
 

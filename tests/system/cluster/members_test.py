@@ -139,10 +139,10 @@ def check_refusals(admin, members, directory):
     lonely = ClusterMember(program, directory, "lonely")
     nobody = ClusterMember(program, directory, "nobody")
     lonely.forms([lonely, nobody], existing)
-    is_refused(lonely, "could not retrieve cluster information from the given URLs")
+    is_refused(lonely, "no other member of --initial-cluster has sent its member list")
     other = ClusterMember(program, directory, "other")
     other.forms([*members[:2], other], existing)
-    is_refused(other, "PeerURLs: no match found for existing member")
+    is_refused(other, "is not listed")
 
     wiped = members[1]
     wiped.kill()

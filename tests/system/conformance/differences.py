@@ -494,6 +494,13 @@ HTTP1 = [
     ),
 ]
 
+# ---- Texts for people
+
+PAGES = [
+    Accepted("guarded_http/Host *", "body", "the page for a refused Host has our own words",
+             quorate="*--host-whitelist*", when_etcd={"status": "HTTP/1.1 421 *"}),
+]
+
 DIFFERENCES = [
     *VERSIONS,
     *SINCE_3_5,
@@ -504,4 +511,5 @@ DIFFERENCES = [
     *HTTP2,
     *GATEWAY,
     *HTTP1,
+    *PAGES,
 ]

@@ -121,7 +121,7 @@ class BothProtocols:
         first.kill()
         second = self.newcomer("b", *flags)
         second.spawn()
-        second.await_line("found all needed peers")
+        second.await_line("all initial members have registered")
         first.start()
         first.put("key", "value")
         first.kill()

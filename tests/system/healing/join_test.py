@@ -171,7 +171,7 @@ class WipedMachines(JoinCase):
         ids = ids_at(a)
         old.spawn()
         old.process.wait(WAIT_SECONDS)
-        advice, = lines_of(old, "data-dir used by this member must be removed")[:1]
+        advice, = lines_of(old, "this data directory is of no further use")[:1]
         self.assertIn("--join", advice["advice"])
         self.assertEqual(ids_at(a), ids)
 

@@ -144,7 +144,7 @@ class Choice(Case):
         for gateway in (quick, slow):
             self.assertEqual(set(gateway.names(6)), {"a", "c"})
             gateway.await_line("deactivated endpoint")
-        quick.await_line("failed to activate endpoint")
+        quick.await_line("the endpoint is still unreachable")
         self.named("b", dead)
         quick.await_line('"activated"')
         self.assertEqual(quick.names(6), {"a": 2, "b": 2, "c": 2})
@@ -202,7 +202,7 @@ class Words(Case):
     def test_a_loop_to_itself_is_refused(self):
         for listen, endpoint in (("127.0.0.1", "localhost"), ("0.0.0.0", "127.0.0.7"),
                                  ("localhost", "0.0.0.0"), ("", "a.test")):
-            self.assertIn("should not resolve to the gateway listen addr", self.said(
+            self.assertIn("is this gateway's own address", self.said(
                 1, "gateway", "start", f"--listen-addr={listen}:7", f"--endpoints={endpoint}:7"))
         self.gateway("--listen-addr=127.0.0.1:7", "--endpoints=127.0.0.2:7")
 
@@ -213,7 +213,7 @@ class Words(Case):
                                ("--endpoints=nobody.test:1", "failed to resolve endpoint host"),
                                ("--discovery-srv=nobody.test", "dns lookup errors"),
                                ("--listen-addr=7", "failed to validate listen address"),
-                               ("--retry-delay=1", "missing unit"), ("--name=a", "unknown flag"),
+                               ("--retry-delay=1", "with the unit"), ("--name=a", "unknown flag"),
                                ("now", "unknown command")):
             self.assertIn(expected, self.said(1, "gateway", "start", word))
 

@@ -347,6 +347,6 @@ TEST_CASE("the server refuses unknown flags, and values that contradict each oth
   flags.more = {"--election-timeout=1"};
   const auto contradiction = run_command(flags.words());
   CHECK(contradiction.status == 1);
-  CHECK(contradiction.err.starts_with("quorate: --election-timeout[1ms]"));
+  CHECK(contradiction.err.starts_with("quorate: --election-timeout must span five heartbeats"));
   CHECK_FALSE(fs::exists(flags.data));
 }

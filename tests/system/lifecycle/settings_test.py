@@ -61,7 +61,7 @@ class Members(MemberCase):
         member = self.single("--initial-cluster-token=one")
         first = member.id()
         member.kill()
-        self.assertIn("cannot fetch cluster info", self.refusal(
+        self.assertIn("has sent its member list", self.refusal(
             member, f"--data-dir={self.path('joins')}", "--initial-cluster-state=existing"))
         member.start(f"--data-dir={self.path('other')}", "--initial-cluster-token=two")
         self.assertNotEqual(member.id(), first)

@@ -412,7 +412,7 @@ class Names(unittest.TestCase):
             help_text = run("--help")
             self.assertNotIn("quorate", help_text.stdout + help_text.stderr)
             refusal = run("--log-level=error", "--heartbeat-interval=0").stderr
-            self.assertEqual(refusal, "etcd: --heartbeat-interval must be >0 (set to 0ms)\n")
+            self.assertEqual(refusal, "etcd: --heartbeat-interval must be at least 1 (set to 0)\n")
 
 
 @unittest.skipUnless(is_strace_allowed(), "strace cannot trace here")

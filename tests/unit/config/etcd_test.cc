@@ -85,20 +85,20 @@ TEST_CASE("every flag etcd lists is taken, with the same default") {
   }
 }
 
-TEST_CASE("etcd refuses the same command lines with the same words") {
+TEST_CASE("etcd refuses the same command lines with the same status, and names the same subject") {
   if (!test::has_etcd()) return;
   const std::string program = test::peer_program("etcd")->string();
   const TempDir dir;
   int tried = 0;
   for (const Refusal& refusal : refusals()) {
-    if (!refusal.is_in_34) continue;
+    if (refusal.subject.empty()) continue;
     CAPTURE(join_commas(refusal.args));
     CAPTURE(join_commas(refusal.environment));
     std::vector<std::string> args{program, "--logger=zap", "--data-dir=" + dir.file("data")};
     args.insert(args.end(), refusal.args.begin(), refusal.args.end());
     ChildProcess etcd{args, refusal.environment};
     CHECK(etcd.wait() == refusal.exit_code);
-    CHECK_MESSAGE(says(etcd.output(), refusal.text), etcd.output(), " lacks ", refusal.text);
+    CHECK_MESSAGE(says(etcd.output(), refusal.subject), etcd.output(), " lacks ", refusal.subject);
     ++tried;
   }
   CHECK(tried > 40);

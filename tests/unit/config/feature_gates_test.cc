@@ -34,9 +34,10 @@ TEST_CASE("AllAlpha and AllBeta set the features that are not set by name") {
 TEST_CASE("a bad list changes nothing") {
   FeatureGates gates;
   CHECK(gates.set("PriorityRequest=true,Nope=true").error().message ==
-        "unrecognized feature gate: Nope");
+        "there is no feature Nope; --help lists them");
   CHECK_FALSE(gates.enabled(Feature::priority_request));
-  CHECK(gates.set("PriorityRequest").error().message == "missing bool value for PriorityRequest");
+  CHECK(gates.set("PriorityRequest").error().message ==
+        "write PriorityRequest=true or PriorityRequest=false");
   CHECK(
       gates.set("PriorityRequest=x").error().message ==
       "invalid value of PriorityRequest=x, err: strconv.ParseBool: parsing \"x\": invalid syntax");

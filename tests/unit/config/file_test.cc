@@ -144,9 +144,8 @@ TEST_CASE("with a file, flags and variables count for nothing and do not conflic
   CHECK(tried.config->cluster.initial_cluster == "f=http://localhost:2380");
   CHECK(std::any_of(tried.log.begin(), tried.log.end(), [](const std::string& line) {
     return line.find(
-               "loaded server configuration, other configuration command line flags and "
-               "environment variables will be ignored if provided\",\"path\":\"") !=
-           std::string::npos;
+               "read the configuration file, which replaces all flags and "
+               "variables\",\"path\":\"") != std::string::npos;
   }));
 }
 
@@ -356,10 +355,10 @@ TEST_CASE("a bad URL and a bad cluster state have texts of their own") {
   const Tried tried = try_file("listen-client-urls: x\n");
   REQUIRE(tried.error.has_value());
   CHECK(tried.error->exit_code == 1);
-  CHECK(tried.error->err ==
-        "unexpected error setting up listen-client-urls: URL scheme must be http, https, unix, or "
-        "unixs: x; write a URL with its scheme, as in http://HOST:PORT\n");
+  CHECK(tried.error->err.starts_with(
+      "invalid value for listen-client-urls: \"x\" does not begin with http://"));
   CHECK(tried.log.empty());
-  CHECK(error_of("initial-cluster-state: foo\n") == "unexpected clusterState \"foo\"");
+  CHECK(error_of("initial-cluster-state: foo\n") ==
+        "--initial-cluster-state cannot be \"foo\"; write new or existing");
   CHECK(from_file("initial-cluster-state: \"\"\n").cluster.state == ClusterState::fresh);
 }

@@ -45,30 +45,25 @@ TEST_CASE("a description is read and printed sorted") {
   CHECK(parse_initial_cluster("").value().empty());
 }
 
-// The texts are those of etcd 3.4.23 for the same flags.
-TEST_CASE("a bad description is refused in etcd's words") {
-  CHECK(start_error("a=foo") ==
-        "error setting up initial cluster: URL scheme must be http, https, unix, or unixs: foo; "
-        "write each member as NAME=http://HOST:PORT");
-  CHECK(start_error("a=") ==
-        "error setting up initial cluster: URL scheme must be http, https, unix, or unixs: ; write "
-        "each member as NAME=http://HOST:PORT");
+TEST_CASE("the error for a bad description says what to change") {
+  CHECK(start_error("a=foo").starts_with("--initial-cluster: \"foo\" does not begin with http://"));
+  CHECK(start_error("a=").ends_with("Each member has the form NAME=URL"));
   CHECK(new_error(member("x", "http://h:1"), "y=http://a:1") ==
-        "couldn't find local name \"x\" in the initial cluster configuration");
+        "--initial-cluster has no member \"x\"; add this member, or correct --name");
   CHECK(new_error(member("a", "http://h:1"), "") ==
-        "couldn't find local name \"a\" in the initial cluster configuration");
-  CHECK(
-      new_error(member("default", "http://127.0.0.1:2"), "default=http://localhost:2380") ==
-      "--initial-cluster has default=http://localhost:2380 but missing from "
-      "--initial-advertise-peer-urls=http://127.0.0.1:2 (resolved urls: \"http://127.0.0.1:2\" != "
-      "\"http://localhost:2380\")");
+        "--initial-cluster has no member \"a\"; add this member, or correct --name");
+  CHECK(new_error(member("default", "http://127.0.0.1:2"), "default=http://localhost:2380") ==
+        "--initial-cluster has default=http://localhost:2380, which "
+        "--initial-advertise-peer-urls=http://127.0.0.1:2 lacks (resolved urls: "
+        "\"http://127.0.0.1:2\" != "
+        "\"http://localhost:2380\"); give both the same URLs");
   CHECK(new_error(member("default", "http://127.0.0.1:2,http://127.0.0.1:3"),
                   "default=http://127.0.0.1:2") ==
-        "--initial-advertise-peer-urls has http://127.0.0.1:3 but missing from "
-        "--initial-cluster=default=http://127.0.0.1:2,default=http://127.0.0.1:3");
+        "--initial-advertise-peer-urls has http://127.0.0.1:3, which --initial-cluster lacks; "
+        "write default=http://127.0.0.1:2,default=http://127.0.0.1:3 there");
   CHECK(new_error(member("a", "http://127.0.0.1:31380"),
                   "a=http://127.0.0.1:31380,b=http://127.0.0.1:31380") ==
-        "initial cluster a=http://127.0.0.1:31380,b=http://127.0.0.1:31380 has duplicate url");
+        "--initial-cluster has http://127.0.0.1:31380 twice; give each member its own URL");
 }
 
 TEST_CASE("names that resolve to the advertised addresses count as those addresses") {
@@ -78,16 +73,16 @@ TEST_CASE("names that resolve to the advertised addresses count as those address
   CHECK(new_error(member("a", "http://10.0.0.1:2380"), "a=http://n1:2380,b=http://n2:1", resolve) ==
         "");
   CHECK(new_error(member("a", "http://10.0.0.2:2380"), "a=http://n1:2380", resolve) ==
-        "--initial-cluster has a=http://n1:2380 but missing from "
-        "--initial-advertise-peer-urls=http://10.0.0.2:2380 (resolved urls: "
-        "\"http://10.0.0.2:2380\" != \"http://10.0.0.1:2380\")");
+        "--initial-cluster has a=http://n1:2380, which "
+        "--initial-advertise-peer-urls=http://10.0.0.2:2380 lacks (resolved urls: "
+        "\"http://10.0.0.2:2380\" != \"http://10.0.0.1:2380\"); give both the same URLs");
   const ResolveUrl fails = [](const Url&) {
     return Result<Url>{Error{Code::unavailable, "no such host"}};
   };
   CHECK(new_error(member("a", "http://n2:1"), "a=http://n1:1", fails) ==
-        "--initial-cluster has a=http://n1:1 but missing from "
-        "--initial-advertise-peer-urls=http://n2:1 (failed to resolve \"http://n2:1\" (no such "
-        "host))");
+        "--initial-cluster has a=http://n1:1, which --initial-advertise-peer-urls=http://n2:1 "
+        "lacks (failed to resolve \"http://n2:1\" (no such "
+        "host)); give both the same URLs");
 }
 
 TEST_CASE("nothing is resolved when the URLs agree as written") {
@@ -104,8 +99,9 @@ TEST_CASE("a joining member must find its name in the list, and must not use dis
   const auto cluster = parse_initial_cluster("a=http://n1:1,b=http://n2:1").value();
   CHECK(check_existing_cluster(c, cluster).has_value());
   CHECK(check_existing_cluster(member("z", "http://n1:1"), cluster).error().message ==
-        "couldn't find local name \"z\" in the initial cluster configuration");
+        "--initial-cluster has no member \"z\"; add this member, or correct --name");
   c.discovery.url = "http://d/x";
-  CHECK(check_existing_cluster(c, cluster).error().message ==
-        "discovery URL should not be set when joining existing initial cluster");
+  CHECK(check_existing_cluster(c, cluster)
+            .error()
+            .message.starts_with("discovery only forms new clusters"));
 }

@@ -172,7 +172,7 @@ TEST_CASE("0 means the default, and a value out of range is corrected with a log
   CHECK(tried.config->auth.bcrypt_cost == 10);
   CHECK(tried.config->checks.warning_unary_request_duration == 300ms);
   CHECK(logged(tried, "raft-read-timeout increased to minimum value: 5s"));
-  CHECK(logged(tried, R"("msg":"use default bcrypt cost instead of the invalid given cost")"));
+  CHECK(logged(tried, R"("msg":"--bcrypt-cost is out of range, so the default applies")"));
 }
 
 TEST_CASE("old spellings set the same values; experimental flags of features set gates") {
@@ -194,7 +194,7 @@ TEST_CASE("old spellings set the same values; experimental flags of features set
 TEST_CASE("the log shows the given settings, and warns of suspicious ones") {
   const Tried tried = try_load({"--log-level=info"});
   CHECK(logged(tried, R"("msg":"Running: ","args":["quorate","--log-level=info"]})"));
-  CHECK(logged(tried, "it isn't recommended to use default name"));
+  CHECK(logged(tried, "this member has the default name"));
   CHECK(logged(tried, R"("msg":"'data-dir' was empty; using default","data-dir":"default.etcd"})"));
   CHECK_FALSE(logged(try_load({"--log-level=warn"}), "Running: "));
 }
@@ -205,12 +205,13 @@ TEST_CASE("a refused value is logged as a warning, and a failed start as fatal")
   CHECK(refused.log[0].find(R"("msg":"Running: ","args":["quorate","--heartbeat-interval=0"])") !=
         std::string::npos);
   CHECK(refused.log[1].starts_with(R"({"level":"warn")"));
-  CHECK(refused.log[1].ends_with(R"("msg":"failed to verify flags",)"
-                                 R"j("error":"--heartbeat-interval must be >0 (set to 0ms)"})j"));
+  CHECK(refused.log[1].ends_with(
+      R"("msg":"failed to verify flags",)"
+      R"j("error":"--heartbeat-interval must be at least 1 (set to 0)"})j"));
   const Tried fatal = try_load({"--cipher-suites=FOO"});
   CHECK(fatal.log.back().starts_with(R"({"level":"fatal")"));
-  CHECK(fatal.log.back().ends_with(
-      R"("msg":"discovery failed","error":"unexpected TLS cipher suite \"FOO\""})"));
+  CHECK(fatal.log.back().find(R"("msg":"discovery failed","error":"--cipher-suites has the)") !=
+        std::string::npos);
 }
 
 TEST_CASE("syntax errors are printed in plain text with the usage, not in the log") {
@@ -229,7 +230,7 @@ TEST_CASE("a limit of open files that is too low is refused") {
   around.has_data = [](const MemberConfig&) { return true; };
   around.file_descriptors_max = 150;
   CHECK_THROWS_WITH_AS((void)load(around, clock),
-                       "file descriptor limit of etcd process is too low; please set higher",
+                       "the limit of open files is too low; raise it with ulimit -n or LimitNOFILE",
                        ConfigError);
   around.file_descriptors_max = 151;
   CHECK_NOTHROW((void)load(around, clock));
@@ -243,7 +244,7 @@ TEST_CASE("lines go where --log-outputs says") {
   std::ifstream in{file};
   std::string line;
   REQUIRE(std::getline(in, line));
-  CHECK(line.find("\twarn\tload/check.cc:") != std::string::npos);
+  CHECK(line.find("\twarn\tflags/rules.cc:") != std::string::npos);
 }
 
 TEST_CASE("a log file rotates if rotation is on") {
@@ -261,10 +262,8 @@ TEST_CASE("a log file rotates if rotation is on") {
 
 TEST_CASE("plain addresses beside certificates get a warning") {
   const Tried tried = try_load({"--cert-file=c", "--key-file=k", "--client-cert-auth"});
-  CHECK(logged(tried,
-               "scheme is http or unix while key and cert files are present; ignoring key "
-               "and cert files"));
-  CHECK(logged(tried, "scheme is http or unix while --client-cert-auth is enabled"));
+  CHECK(logged(tried, "this URL has no TLS, although there is a certificate"));
+  CHECK(logged(tried, "--client-cert-auth does not protect it"));
 }
 
 TEST_CASE("a very large request limit is allowed, with a warning") {

@@ -11,8 +11,8 @@ struct Refusal {
   std::vector<std::string> environment;
   int exit_code;
   std::string text;  // part of the error message
-  // Quorate follows etcd 3.7. False if etcd 3.4 has another message or lacks the check.
-  bool is_in_34 = true;
+  // A flag or a value that both this error and etcd's name. Empty if etcd 3.4 lacks the check.
+  std::string subject{};
 };
 
 // The first entries are refused while the flags are parsed, the others when they are checked.

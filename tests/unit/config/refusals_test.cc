@@ -17,6 +17,7 @@ TEST_CASE("every refused command line gets its text and its exit status") {
     const std::string reason = tried.error->what();
     CHECK(tried.error->exit_code == refusal.exit_code);
     CHECK_MESSAGE(reason.find(refusal.text) != std::string::npos, reason, " lacks ", refusal.text);
+    CHECK_MESSAGE(reason.find(refusal.subject) != std::string::npos, reason);
     // The error is reported exactly once: in the log, or in plain text if it is a syntax error.
     CHECK(tried.error->is_reported());
     CHECK((tried.error->is_logged || tried.error->err.starts_with(reason)));

@@ -61,14 +61,14 @@ TEST_CASE("members with TLS have records of their own, and a suffix finds other 
   CHECK(found(blue, records) == "mine=http://db3:3");
 }
 
-TEST_CASE("a domain without records, or without ours, is refused in etcd's words") {
+TEST_CASE("a domain without records, or without ours, is refused") {
   CHECK(found(member("http://db1:2380"), {}) ==
-        "error: error querying DNS SRV records for _etcd-server-ssl lookup "
-        "_etcd-server-ssl._tcp.example.com and error querying DNS SRV records for _etcd-server "
-        "lookup _etcd-server._tcp.example.com");
+        "error: no SRV records for _etcd-server-ssl (lookup _etcd-server-ssl._tcp.example.com) and "
+        "no SRV records for _etcd-server (lookup _etcd-server._tcp.example.com)");
   const Records others{{"_etcd-server._tcp.example.com", {{0, 0, 2380, "db1"}}}};
   CHECK(found(member("http://db1:2381"), others) ==
-        "error: cannot find local etcd member \"mine\" in SRV records");
+        "error: no SRV record matches --initial-advertise-peer-urls of member \"mine\"; add one, "
+        "or correct the flag");
 }
 
 TEST_CASE("the flags decide which SRV records are looked up") {

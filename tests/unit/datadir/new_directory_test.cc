@@ -55,8 +55,8 @@ TEST_CASE("an empty directory is filled, one with anything in it is left alone")
     REQUIRE((*made)->finish().has_value());
   }
   CHECK(fs::exists(place.backend));
-  CHECK(refusal(place) ==
-        "data-dir \"" + place.root.string() + "\" not empty or could not be read");
+  CHECK(refusal(place) == "data-dir \"" + place.root.string() +
+                              "\" is not empty, or is unreadable; choose a new directory");
   CHECK(fs::exists(place.backend));
 }
 

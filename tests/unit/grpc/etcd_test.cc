@@ -258,13 +258,13 @@ TEST_CASE("TLS works with a CA, a client certificate and a server name") {
   CHECK(fails_with(anonymous).find("certificate") != std::string::npos);
 }
 
-TEST_CASE("TLS files that are missing or odd are named, in etcd's words") {
+TEST_CASE("TLS files that are missing or odd are named") {
   const auto text = [](dial::TlsSettings settings) {
     return dial::make_tls_context(settings).error().message;
   };
   dial::TlsSettings settings;
   settings.cert_file = "/nope";
-  CHECK(text(settings) == "KeyFile and CertFile must both be present[key: , cert: /nope]");
+  CHECK(text(settings) == "the certificate /nope needs its key; give both files");
   settings.key_file = "/nope.key";
   CHECK(text(settings) == "open /nope: no such file or directory");
   settings = {};

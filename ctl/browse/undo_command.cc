@@ -369,7 +369,7 @@ class Undo final : public BrowseCommand {
     flags().add("exact", is_exact_, "restore only the key that equals <prefix>");
     flags().add("all", is_all_, "restore all keys, instead of a prefix");
     flags().add("range", is_range_, "take two keys, and restore from the first up to the second");
-    flags().add("from-key", is_from_key_, "restore all keys greater than or equal to <prefix>");
+    flags().add("from-key", is_from_key_, "restore <prefix> and all keys that follow it");
     flags().add("pattern", is_pattern_, "restore the keys that match <prefix>, a pattern as in ls");
     flags().add(
         "ignore-gone-leases", options_.ignores_gone_leases,

@@ -7,19 +7,17 @@ namespace quorate::ctl::keys {
 Outcome<bool> print_backup_range(const browse::BackupSource& backup,
                                  const etcdserverpb::RangeRequest& request, Header header,
                                  v3::Decoder& decoder, v3::Printer& printer, std::ostream& out) {
-  auto* const pages = dynamic_cast<v3::PagedPrinter*>(&printer);
   bool is_found = false;
   const auto print = [&](etcdserverpb::RangeResponse& page, v3::PagePlace place) -> Outcome<> {
     if (!out) return Failure{kExitError, {}};  // main() reports the lost output
     is_found = is_found || !page.kvs().empty();
-    // A printer without pages refuses keys.
-    if (decoder.is_on() || pages == nullptr) return decoder.print(page, printer);
+    if (decoder.is_on()) return decoder.print(page, printer);
     if (!place.is_first || header == Header::empty) page.clear_header();
     if (!place.is_last) {
       page.clear_more();
       page.clear_count();
     }
-    return pages->get_page(page, place);
+    return printer.get_page(page, place);
   };
   if (const auto printed = backup.stream(request, print); !printed) return printed.error();
   return is_found;

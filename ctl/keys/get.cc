@@ -224,7 +224,7 @@ Outcome<> Get::check_pattern_flags(const std::vector<std::string>& args,
 Outcome<> Get::choose_values(v3::Printer& printer) const {
   if (!get_.print_value_only) return {};
   if (printer.format() != v3::OutputFormat::simple) {
-    return bad_args("print-value-only is only for `--write-out=simple`");
+    return bad_args("--print-value-only needs the simple format; omit it, or omit -w");
   }
   printer.show_values_only();
   return {};

@@ -10,19 +10,18 @@ PageOutput::PageOutput(v3::Context& context)
     : context_{context},
       printer_{v3::make_printer(context.printer().format(),
                                 context.flags().output.hex ? v3::Hex::yes : v3::Hex::no, text_,
-                                context.err())},
-      pages_{dynamic_cast<v3::PagedPrinter*>(printer_.get())} {}
+                                context.err())} {}
 
 Outcome<> PageOutput::check_format() {
-  return pages_ != nullptr ? Outcome<>{} : printer_->get({});
+  return printer_->format() == v3::OutputFormat::table ? printer_->get({}) : Outcome<>{};
 }
 
 Outcome<> PageOutput::print(const etcdserverpb::RangeResponse& page, Last last) {
-  return pass_on(pages_->get_page(page, {!has_begun_, last == Last::yes}));
+  return pass_on(printer_->get_page(page, {!has_begun_, last == Last::yes}));
 }
 
 Outcome<> PageOutput::print(const etcdserverpb::DeleteRangeResponse& page, Last last) {
-  return pass_on(pages_->del_page(page, {!has_begun_, last == Last::yes}));
+  return pass_on(printer_->del_page(page, {!has_begun_, last == Last::yes}));
 }
 
 Outcome<> PageOutput::pass_on(const Outcome<>& printed) {

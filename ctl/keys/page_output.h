@@ -5,7 +5,6 @@
 #include <sstream>
 
 #include "ctl/v3/context.h"
-#include "ctl/v3/output/paged_printer.h"
 
 namespace quorate::ctl::keys {
 
@@ -30,7 +29,6 @@ class PageOutput {
   v3::Context& context_;
   std::ostringstream text_;
   const std::unique_ptr<v3::Printer> printer_;
-  v3::PagedPrinter* const pages_;  // the same object, or null
   bool has_begun_ = false;
 };
 

@@ -144,7 +144,7 @@ class SnapshotGet final : public Command {
     const auto printer = output_.printer(invocation.out, invocation.err);
     if (!printer) return printer.error();
     if (is_value_only_ && (*printer)->format() != v3::OutputFormat::simple) {
-      return bad_args("print-value-only is only for `--write-out=simple`");
+      return bad_args("--print-value-only needs the simple format; omit it, or omit -w");
     }
     auto decoder = decode_.decoder(output_, invocation.err);
     if (!decoder) return decoder.error();

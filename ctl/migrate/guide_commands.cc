@@ -137,10 +137,11 @@ std::unique_ptr<Command> make_finish() {
       About{.use = "finish",
             .summary = "Raise the cluster version, which prevents a rollback to an older etcd",
             .description = "Raises the cluster version to the newest that Quorate speaks. An older "
-                           "etcd or an earlier release\n"
-                           "of Quorate can then no longer join. All members must run this release, "
-                           "and `migrate check` must\n"
-                           "pass. `downgrade enable` lowers the version again, one step at a time.",
+                           "etcd or Quorate 0.1\n"
+                           "can then no longer join. All members must run Quorate 0.2 or "
+                           "later, and `migrate check`\n"
+                           "must pass. `downgrade enable` lowers the version again, one step at a "
+                           "time.",
             .examples = "  quoratectl migrate finish",
             .group = Group::none},
       finish_move);

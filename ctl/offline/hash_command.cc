@@ -10,12 +10,29 @@
 #include "ctl/offline/snapshot_rows.h"
 #include "ctl/offline/snapshot_source.h"
 #include "ctl/shell/invocation.h"
-#include "ctl/v3/output/printer.h"
+#include "ctl/v3/output/formats.h"
 
 namespace quorate::ctl::offline {
 namespace {
 
-using v3::KeysHash;
+struct KeysHash {
+  std::uint32_t hash = 0;
+  std::int64_t revision = 0;
+  std::int64_t compacted = 0;  // a revision, or kNeverCompacted
+};
+
+v3::Report hash_report(const KeysHash& h) {
+  json::Object object;
+  object.add("hash", h.hash).add("hashRevision", h.revision).add("compactRevision", h.compacted);
+  return {.table = Table{{"hash", "hash revision", "compact revision"},
+                         {{fmt::format("{:x}", h.hash), std::to_string(h.revision),
+                           std::to_string(h.compacted)}}},
+          .json = object.text(),
+          .fields = [h](v3::Fields& fields) {
+            fields.add("Hash", h.hash).add("Hash revision", h.revision);
+            fields.add("Compact revision", h.compacted);
+          }};
+}
 
 constexpr std::int64_t kNeverCompacted = -1;
 
@@ -125,7 +142,7 @@ class HashKv final : public Command {
     if (!file) return Failure{kExitError, file.error().message};
     const auto hash = hash_keys(*file, revision_);
     if (!hash) return Failure{kExitError, hash.error().message};
-    return (*printer)->keys_hash(*hash);
+    return (*printer)->print(hash_report(*hash));
   }
 
  private:

@@ -38,12 +38,12 @@ class Migrate final : public Command {
     if (target_.empty()) return Failure{kExitError, "required flag(s) \"target-version\" not set"};
     const auto target = parse_version_number<int>(target_);
     if (!target || target->patch) {
-      return bad_args(
-          fmt::format("wrong target version format, expected \"X.Y\", got {}", go_quoted(target_)));
+      return bad_args(fmt::format("--target-version cannot be {}; write two numbers, such as 3.6",
+                                  go_quoted(target_)));
     }
     if (std::pair{target->major, target->minor} < kOldest) {
       return bad_args(
-          fmt::format("target version {} not supported. Minimal \"3.5\"", go_quoted(target_)));
+          fmt::format("--target-version {} is too old; write 3.5 or later", go_quoted(target_)));
     }
     if (auto known = check_data(); !known) return known;
     make_error_log(invocation.err)

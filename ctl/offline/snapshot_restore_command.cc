@@ -144,10 +144,10 @@ SnapshotRestore::SnapshotRestore(const v3::OutputFlags& output)
 
 Outcome<> SnapshotRestore::check_numbers() const {
   if (revision_bump_ > 0 && !marks_compacted_) {
-    return bad_args("--mark-compacted required if --bump-revision > 0");
+    return bad_args("--bump-revision needs --mark-compacted; add it");
   }
   if (revision_bump_ == 0 && marks_compacted_) {
-    return bad_args("--bump-revision > 0 required if --mark-compacted is set");
+    return bad_args("--mark-compacted needs --bump-revision; add it, with a number above 0");
   }
   if (revision_bump_ > std::numeric_limits<std::int64_t>::max() / 2) {
     return bad_args("--bump-revision is too large");
@@ -171,7 +171,7 @@ datadir::Layout SnapshotRestore::place() const {
 }
 
 Outcome<> SnapshotRestore::run(Invocation& invocation, const std::vector<std::string>& args) {
-  if (args.size() != 1) return bad_args("snapshot restore requires exactly one argument");
+  if (args.size() != 1) return wrong_args();
   if (const auto intact = check_numbers(); !intact) return intact;
   auto cluster = first_cluster();
   if (!cluster) return failed(cluster.error());

@@ -325,7 +325,7 @@ Status SnapshotSource::fill_from_member(const SourceOptions& options) {
                                   [this](std::string_view bytes) { return append(bytes); });
   });
   if (filled) {
-    last_entry_ = v3::LastEntry{filled->term.value(), filled->index.value()};
+    last_entry_ = LastEntry{filled->term.value(), filled->index.value()};
     return {};
   }
   const Code code = filled.error().code;

@@ -12,9 +12,9 @@
 #include "common/boltfile/file.h"
 #include "common/fs/temp_file.h"
 #include "common/result.h"
+#include "ctl/offline/snapshot_facts.h"
 #include "ctl/offline/unpack.h"
 #include "ctl/shell/flag_set.h"
-#include "ctl/v3/output/snapshot_facts.h"
 
 namespace quorate::ctl::offline {
 
@@ -63,7 +63,7 @@ class SnapshotSource {
   [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
   [[nodiscard]] bool is_encrypted() const { return is_encrypted_; }
   // Of the Raft log, if the source is a data directory.
-  [[nodiscard]] std::optional<v3::LastEntry> last_entry() const { return last_entry_; }
+  [[nodiscard]] std::optional<LastEntry> last_entry() const { return last_entry_; }
   // The error with name() in the place of path().
   [[nodiscard]] Error named(Error error) const;
 
@@ -88,7 +88,7 @@ class SnapshotSource {
   std::string path_;
   TempFile temporary_;
   std::vector<std::string> warnings_;
-  std::optional<v3::LastEntry> last_entry_;
+  std::optional<LastEntry> last_entry_;
   bool is_encrypted_ = false;
 };
 

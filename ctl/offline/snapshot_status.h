@@ -4,11 +4,9 @@
 #include <string>
 
 #include "common/result.h"
-#include "ctl/v3/output/printer.h"
+#include "ctl/offline/snapshot_facts.h"
 
 namespace quorate::ctl::offline {
-
-using v3::SnapshotStatus;
 
 // Reads and checks the whole database; SnapshotSource::check_hash() checks the SHA-256.
 // Errors: "stat F: no such file or directory", "invalid database" for another kind of file,

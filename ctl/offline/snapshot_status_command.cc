@@ -1,5 +1,7 @@
 #include <ostream>
 
+#include <fmt/format.h>
+
 #include "ctl/offline/backup_listing.h"
 #include "ctl/offline/commands.h"
 #include "ctl/offline/snapshot_source.h"
@@ -9,6 +11,8 @@
 #include "ctl/shell/invocation.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/interruption.h"
+#include "ctl/shell/text/text.h"
+#include "ctl/v3/output/formats.h"
 #include "server/backup/restore/archived_changes.h"
 
 namespace quorate::ctl::offline {
@@ -45,6 +49,22 @@ std::uint64_t v2_keys_of_folder(const std::string& folder, const SourceOptions& 
   return count;
 }
 
+v3::Report status_report(const SnapshotStatus& s) {
+  json::Object object;
+  object.add("hash", s.hash).add("revision", s.revision).add("totalKey", s.keys);
+  object.add("totalSize", s.bytes).add("version", s.version);
+  if (const auto& last = s.last_entry)
+    object.add("lastTerm", last->term).add("lastIndex", last->index);
+  return {.table = Table{{"hash", "revision", "total keys", "total size", "version"},
+                         {{fmt::format("{:x}", s.hash), std::to_string(s.revision),
+                           std::to_string(s.keys), size_text(s.bytes), s.version}}},
+          .json = object.text(),
+          .fields = [s](v3::Fields& fields) {
+            fields.add("Hash", s.hash).add("Revision", s.revision).add("Keys", s.keys);
+            fields.add("Size", s.bytes).add("Version", s.version);
+          }};
+}
+
 class SnapshotStatusCommand final : public Command {
  public:
   explicit SnapshotStatusCommand(const v3::OutputFlags& output)
@@ -60,7 +80,7 @@ class SnapshotStatusCommand final : public Command {
   }
 
   Outcome<> run(Invocation& invocation, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return bad_args("snapshot status requires exactly one argument");
+    if (args.size() != 1) return wrong_args();
     const auto printer = output_.printer(invocation.out, invocation.err);
     if (!printer) return printer.error();
     const auto is_folder = is_folder_of_backups(args[0]);
@@ -90,7 +110,7 @@ class SnapshotStatusCommand final : public Command {
       invocation.err << "The Raft log ends at term " << status->last_entry->term << ", index "
                      << status->last_entry->index << ".\n";
     }
-    auto printed = (*printer)->snapshot_status(*status);
+    auto printed = (*printer)->print(status_report(*status));
     if (printed && wants_notes(invocation.err)) {
       invocation.out.flush();
       note_v2_keys(v2_keys_of_file(source->path()), invocation.err);

@@ -52,6 +52,10 @@ Failure unknown_command(const cli::Command& above, const std::string& word,
 }  // namespace
 
 // A group gets arguments only if they are empty or follow "--".
+Failure Command::wrong_args() const {
+  return bad_args("wrong number of arguments; write: " + parent()->path() + ' ' + about().use);
+}
+
 Outcome<> CommandGroup::run(Invocation& invocation, const std::vector<std::string>& args) {
   if (!args.empty()) {
     return unknown_command(*this, args[0], args[0].empty() ? "" : "; put -- after the command");

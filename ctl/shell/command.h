@@ -28,6 +28,9 @@ class Command : public cli::Command {
   // Returns the usage error if the number or kind of `args` is wrong, else an empty string.
   [[nodiscard]] virtual std::string check_args(const std::vector<std::string>&) const { return {}; }
 
+  // The error for too few or too many arguments. It shows how to write the command.
+  [[nodiscard]] Failure wrong_args() const;
+
   FlagSet& flags() { return flags_; }  // its subcommands take them too
 
  private:

@@ -88,8 +88,7 @@ Outcome<> apply_environment(const std::vector<Flag>& flags,
           {{"environment-variable", loggable(variable)}});
     } else if (found->was_given) {
       log(err, LogLevel::fatal,
-          "conflicting environment variable is shadowed by corresponding command-line flag "
-          "(either unset environment variable or disable flag))",
+          name + " conflicts with --" + found->name + "; unset the variable, or omit the flag",
           {{"environment-variable", name}});
       return Failure{kExitError, {}};
     } else {

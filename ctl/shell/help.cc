@@ -147,8 +147,7 @@ std::string help_page(cli::Command& command) {
   const auto [introduction, details] = description(command);
   return introduction + "\n\n" + usage(command) +
          (details.empty() ? "" : "\nDetails:\n" + details + '\n') + "\nUse \"" +
-         command.root().name() +
-         " options\" for a list of global command-line options (applies to all commands).\n";
+         command.root().name() + " options\" to list the flags that every command takes.\n";
 }
 
 void add_to_manual(ManPage& page, const cli::Command& root, const std::string& program) {

@@ -103,7 +103,7 @@ std::unique_ptr<Command> make_options() {
                         "too, such as ETCDCTL_ENDPOINTS for --endpoints.",
                     .group = Group::utility};
   return std::make_unique<TextCommand>(about, [](const cli::Command& root) {
-    return "The following options can be passed to any command:\n\n" + flag_table(root.own_flags());
+    return "Every command takes these flags:\n\n" + flag_table(root.own_flags());
   });
 }
 

@@ -191,7 +191,7 @@ Outcome<dial::TlsSettings> Context::tls_settings() const {
   for (const char* name : {"cert", "key", "cacert"}) {
     const auto flag = command_.root().find_flag(std::string{"--"} + name);
     if (flag->was_given && flag->text().empty()) {
-      return bad_args(fmt::format("empty string is passed to --{} option", name));
+      return bad_args(fmt::format("--{} is empty; give it a file, or omit it", name));
     }
   }
   const std::string home_dir = invocation_.variable("HOME");  // the paths may come from variables

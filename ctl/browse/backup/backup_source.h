@@ -5,7 +5,7 @@
 #include <string>
 
 #include "ctl/browse/backup/backup_state.h"
-#include "ctl/v3/output/paged_printer.h"
+#include "ctl/v3/output/printer.h"
 
 namespace quorate::ctl::browse {
 

@@ -15,7 +15,7 @@
 namespace quorate::ctl::v2 {
 namespace {
 
-constexpr const char* kUnknownMember = "Couldn't find a member in the cluster with an ID of {}.\n";
+constexpr const char* kUnknownMember = "No member has the ID {}; `member list` shows the IDs.\n";
 
 Outcome<> run_member_list(const Request& request) {
   if (!request.words().empty()) return plain_failure(kExitError, "No arguments accepted");
@@ -56,7 +56,7 @@ std::string initial_cluster(const std::vector<Member>& members, const Member& ad
 Outcome<> run_member_add(const Request& request) {
   const auto& words = request.words();
   if (words.size() != 2) {
-    return plain_failure(kExitError, "Provide a name and a single member peerURL");
+    return plain_failure(kExitError, "Write: member add <name> <peerURL>");
   }
   if (const auto usable = check_member_name(words[0]); !usable) {
     return plain_failure(kExitError, usable.error().text);
@@ -88,7 +88,7 @@ Outcome<std::string> id_named(const std::string& word, const std::vector<Member>
 }
 
 Outcome<> run_member_remove(const Request& request) {
-  if (request.words().size() != 1) return plain_failure(kExitError, "Provide a single member ID");
+  if (request.words().size() != 1) return plain_failure(kExitError, "Write: member remove <ID>");
   const auto session = Session::open(request);
   if (!session) return session.error();
   const auto until = (*session)->until();
@@ -114,9 +114,7 @@ Outcome<> run_member_remove(const Request& request) {
 Outcome<> run_member_update(const Request& request) {
   const auto& words = request.words();
   if (words.size() != 2) {
-    return plain_failure(kExitError,
-                         "Provide an ID and a list of comma separated peerURL (0xabcd "
-                         "http://example.com,http://example1.com)");
+    return plain_failure(kExitError, "Write: member update <ID> <peerURL>[,<peerURL>...]");
   }
   const auto session = Session::open(request);
   if (!session) return session.error();

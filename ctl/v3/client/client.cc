@@ -118,7 +118,7 @@ Outcome<std::unique_ptr<Client>> Client::make(EventLoop& loop, const ClientConfi
   if (config.endpoints.empty()) return no_connection("etcdclient: no available endpoints");
   if (config.receive_bytes_max > 0 && config.send_bytes_max > config.receive_bytes_max) {
     return no_connection(
-        fmt::format("gRPC message recv limit ({} bytes) must be greater than send limit ({} bytes)",
+        fmt::format("--max-recv-bytes={} is below --max-request-bytes={}; raise the former",
                     config.receive_bytes_max, config.send_bytes_max));
   }
   std::unique_ptr<Client> client{new Client{loop, config, std::move(options), err}};

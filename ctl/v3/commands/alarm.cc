@@ -1,5 +1,8 @@
+#include <fmt/format.h>
+
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/context.h"
+#include "ctl/v3/output/formats.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -8,6 +11,22 @@ pb::AlarmRequest list_request() {
   pb::AlarmRequest request;
   request.set_action(pb::AlarmRequest::GET);
   return request;
+}
+
+Report alarm_report(const pb::AlarmResponse& response) {
+  std::string text;  // in protobuf's text form, with a blank after each field
+  for (const pb::AlarmMember& alarm : response.alarms()) {
+    if (alarm.memberid() != 0) text += fmt::format("memberID:{} ", alarm.memberid());
+    if (alarm.alarm() != pb::NONE) text += "alarm:" + pb::AlarmType_Name(alarm.alarm()) + ' ';
+    text += '\n';
+  }
+  return {.message = &response, .text = text, .fields = [&response](Fields& fields) {
+            fields.header(response.header());
+            for (const pb::AlarmMember& alarm : response.alarms()) {
+              fields.id("MemberID", alarm.memberid());
+              fields.add("AlarmType", pb::AlarmType_Name(alarm.alarm())).line("");
+            }
+          }};
 }
 
 class AlarmList final : public ClientCommand {
@@ -23,10 +42,10 @@ class AlarmList final : public ClientCommand {
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (!args.empty()) return bad_args("alarm list command accepts no arguments");
+    if (!args.empty()) return wrong_args();
     const auto response = context.ask(rpc::kAlarm, list_request());
     if (!response) return response.error();
-    return context.printer().alarm(*response);
+    return context.printer().print(alarm_report(*response));
   }
 };
 
@@ -42,7 +61,7 @@ class AlarmDisarm final : public ClientCommand {
 
   // The server disarms only one alarm per request.
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (!args.empty()) return bad_args("alarm disarm command accepts no arguments");
+    if (!args.empty()) return wrong_args();
     const auto active = context.ask(rpc::kAlarm, list_request());
     if (!active) return active.error();
     pb::AlarmResponse disarmed;
@@ -55,7 +74,7 @@ class AlarmDisarm final : public ClientCommand {
       if (!response) return response.error();
       disarmed.mutable_alarms()->MergeFrom(response->alarms());
     }
-    return context.printer().alarm(disarmed);
+    return context.printer().print(alarm_report(disarmed));
   }
 };
 

@@ -22,7 +22,7 @@ class Compaction final : public ClientCommand {
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return bad_args("compaction command needs 1 argument");
+    if (args.size() != 1) return wrong_args();
     const auto revision = parse_int(args[0], 10);
     if (!revision) return Failure{kExitError, revision.error().message};
     pb::CompactionRequest request;

@@ -1,3 +1,5 @@
+#include <fmt/format.h>
+
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/context.h"
 
@@ -11,7 +13,9 @@ Outcome<> ask_downgrade(Context& context, const char* name,
   request.set_version(version);
   const auto response = context.ask(rpc::kDowngrade, request);
   if (!response) return response.error();
-  return context.printer().downgrade(name, *response);
+  return context.printer().print(
+      {&*response,
+       fmt::format("Downgrade {} success, cluster version {}\n", name, response->version())});
 }
 
 // `validate` and `enable`, which take a version.
@@ -21,9 +25,8 @@ class DowngradeTo final : public ClientCommand {
       : ClientCommand{std::move(about)}, name_{name}, action_{action} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.empty()) return bad_args("TARGET_VERSION not provided");
-    if (args.size() > 1) return bad_args("too many arguments");
-    if (args[0].empty()) return bad_args("target version not provided");
+    if (args.size() != 1) return wrong_args();
+    if (args[0].empty()) return bad_args("the target version is empty; write one such as 3.6");
     return ask_downgrade(context, name_, action_, args[0]);
   }
 

@@ -115,10 +115,12 @@ class Elect final : public ClientCommand {
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (args.empty() || args.size() > 2) {
-      return bad_args("elect takes one election name argument and an optional proposal argument");
+      return wrong_args();
     }
-    if (!is_listener_ && args.size() == 1) return bad_args("no proposal argument but -l not set");
-    if (is_listener_ && args.size() == 2) return bad_args("proposal given but -l is set");
+    if (!is_listener_ && args.size() == 1)
+      return bad_args("add a proposal to campaign, or -l to observe the election");
+    if (is_listener_ && args.size() == 2)
+      return bad_args("-l only observes the election; omit -l or the proposal");
     const auto client = context.connect();
     if (!client) return client.error();
     return is_listener_ ? listen(context, **client, args[0])

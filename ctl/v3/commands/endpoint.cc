@@ -4,17 +4,20 @@
 #include <ostream>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "common/client/errors.h"
 #include "common/json/reader.h"
 #include "common/text/go_text.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/terminal.h"
+#include "ctl/shell/text/text.h"
 #include "ctl/v3/client/http_get.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/endpoint_list.h"
 #include "ctl/v3/context.h"
 #include "ctl/v3/next_step.h"
+#include "ctl/v3/output/formats.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -27,6 +30,43 @@ Scope scope_of(bool is_cluster) {
 }
 
 // ---- health
+
+struct EndpointHealth {
+  std::string endpoint;
+  bool is_healthy = false;
+  std::string took;   // a duration as Go prints it; empty if no request was sent
+  std::string error;  // empty = none
+};
+
+Outcome<> print_health(Context& context, const std::vector<EndpointHealth>& list) {
+  if (context.printer().format() == OutputFormat::simple) {  // failures go to stderr
+    for (const auto& [endpoint, is_healthy, took, error] : list) {
+      if (error.empty()) {
+        context.out() << fmt::format("{} is healthy: successfully committed proposal: took = {}\n",
+                                     endpoint, took);
+      } else {
+        context.err() << fmt::format("{} is unhealthy: failed to commit proposal: {}\n", endpoint,
+                                     error);
+      }
+    }
+    return {};
+  }
+  Table table{{"endpoint", "health", "took", "error"}, {}};
+  std::vector<json::Object> objects;
+  for (const auto& [endpoint, is_healthy, took, error] : list) {
+    table.rows.push_back({endpoint, fmt::to_string(is_healthy), took, error});
+    json::Object& object = objects.emplace_back().add("endpoint", endpoint);
+    object.add("health", is_healthy).add("took", took).add_unless_empty("error", error);
+  }
+  const auto fields = [&](Fields& lines) {
+    for (const EndpointHealth& each : list) {
+      lines.quoted("Endpoint", each.endpoint).add("Health", each.is_healthy);
+      lines.add("Took", each.took).add("Error", each.error).line("");
+    }
+  };
+  return context.printer().print(
+      {.table = table, .json = json::text_of(objects), .fields = fields});
+}
 
 // Whether one endpoint takes part in a quorum: a linearizable read, then the alarms.
 class HealthCheck {
@@ -151,7 +191,7 @@ Outcome<> Health::run(Context& context, const std::vector<std::string>&) {
   context.loop().run_until([&] { return list.size() == endpoints->size(); });
   const bool is_well = std::all_of(list.begin(), list.end(),
                                    [](const EndpointHealth& each) { return each.error.empty(); });
-  if (auto printed = context.printer().endpoint_health(list); !printed) return printed;
+  if (auto printed = print_health(context, list); !printed) return printed;
   if (is_well) return {};
   Failure failure{kExitError, "unhealthy cluster"};
   for (const EndpointHealth& each : list) {
@@ -162,6 +202,79 @@ Outcome<> Health::run(Context& context, const std::vector<std::string>&) {
 }
 
 // ---- status and hashkv, which ask one endpoint after the other
+
+template <class Response>
+using ByEndpoint = std::vector<std::pair<std::string, Response>>;
+
+// `name` is that of the response in each JSON object.
+template <class Response>
+std::string json_by_endpoint(const ByEndpoint<Response>& list, const char* name) {
+  return json::text_of(json::each(list, [name](const auto& each) {
+    return json::Object{}.add("Endpoint", each.first).add(name, json_of(each.second));
+  }));
+}
+
+std::vector<std::string> status_row(const std::string& endpoint, const pb::StatusResponse& s) {
+  const auto bytes = [](std::int64_t size) {
+    return static_cast<std::uint64_t>(std::max<std::int64_t>(size, 0));
+  };
+  const std::uint64_t unused_percent =
+      s.dbsize() <= 0 ? 0 : 100 - bytes(s.dbsizeinuse()) * 100 / bytes(s.dbsize());
+  return {endpoint,
+          fmt::format("{:x}", s.header().member_id()),
+          s.version(),
+          s.storageversion(),
+          size_text(bytes(s.dbsize())),
+          size_text(bytes(s.dbsizeinuse())),
+          fmt::format("{}%", unused_percent),
+          size_text(bytes(s.dbsizequota())),
+          fmt::to_string(s.leader() == s.header().member_id()),
+          fmt::to_string(s.islearner()),
+          std::to_string(s.raftterm()),
+          std::to_string(s.raftindex()),
+          std::to_string(s.raftappliedindex()),
+          fmt::to_string(fmt::join(s.errors(), ", ")),
+          s.downgradeinfo().targetversion(),
+          fmt::to_string(s.downgradeinfo().enabled())};
+}
+
+Report statuses_report(const ByEndpoint<pb::StatusResponse>& list) {
+  Table table{
+      {"endpoint", "ID", "version", "storage version", "db size", "in use", "percentage not in use",
+       "quota", "is leader", "is learner", "raft term", "raft index", "raft applied index",
+       "errors", "downgrade target version", "downgrade enabled"},
+      {}};
+  for (const auto& [endpoint, status] : list) table.rows.push_back(status_row(endpoint, status));
+  const auto fields = [&list](Fields& lines) {
+    for (const auto& [endpoint, s] : list) {
+      lines.header(s.header()).quoted("Version", s.version());
+      lines.quoted("StorageVersion", s.storageversion()).add("DBSize", s.dbsize());
+      lines.add("DBSizeInUse", s.dbsizeinuse()).add("DBSizeQuota", s.dbsizequota());
+      lines.add("Leader", s.leader()).add("IsLearner", s.islearner());
+      lines.add("RaftIndex", s.raftindex()).add("RaftTerm", s.raftterm());
+      lines.add("RaftAppliedIndex", s.raftappliedindex());
+      lines.add("Errors", fmt::format("[{}]", fmt::join(s.errors(), " ")));
+      lines.quoted("Endpoint", endpoint);
+      lines.quoted("DowngradeTargetVersion", s.downgradeinfo().targetversion());
+      lines.add("DowngradeEnabled", s.downgradeinfo().enabled()).line("");
+    }
+  };
+  return {.table = table, .json = json_by_endpoint(list, "Status"), .fields = fields};
+}
+
+Report hashes_report(const ByEndpoint<pb::HashKVResponse>& list) {
+  Table table{{"endpoint", "hash", "hash_revision"}, {}};
+  for (const auto& [endpoint, r] : list) {
+    table.rows.push_back({endpoint, std::to_string(r.hash()), std::to_string(r.hash_revision())});
+  }
+  const auto fields = [&list](Fields& lines) {
+    for (const auto& [endpoint, r] : list) {
+      lines.header(r.header()).quoted("Endpoint", endpoint).add("Hash", r.hash());
+      lines.add("HashRevision", r.hash_revision()).line("");
+    }
+  };
+  return {.table = table, .json = json_by_endpoint(list, "HashKV"), .fields = fields};
+}
 
 // Asks each endpoint in turn and returns the errors. Also prints each error on stderr as
 // "Failed to get the WHAT of endpoint E (ERROR)".
@@ -196,24 +309,21 @@ class EndpointStatusCommand final : public ClientCommand {
       : ClientCommand{{.use = "status",
                        .summary = "Show the status of each endpoint",
                        .description =
-                           "Prints for each endpoint: endpoint, ID, version, storage version, db "
-                           "size, "
-                           "in use, percentage not in use,\nquota, is leader, is learner, raft "
-                           "term, "
-                           "raft index, raft applied index, errors, downgrade target version,\n"
-                           "downgrade enabled.",
+                           "Prints a line for each endpoint, with its member's ID, versions, "
+                           "database size, quota, role,\nRaft progress and errors. -w table names "
+                           "the columns.",
                        .examples = "  quoratectl endpoint status --cluster -w table\n"
                                    "  quoratectl endpoint status -w json",
                        .group = Group::none}},
         is_cluster_{is_cluster} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>&) override {
-    std::vector<EndpointStatus> list;
+    ByEndpoint<pb::StatusResponse> list;
     const auto errors = ask_each(context, is_cluster_, "status", list, [&](Client& client) {
       return client.call(rpc::kStatus, {}, context.deadline());
     });
     if (!errors) return errors.error();
-    if (auto printed = context.printer().endpoint_status(list); !printed) return printed;
+    if (auto printed = context.printer().print(statuses_report(list)); !printed) return printed;
     if (context.printer().format() == OutputFormat::simple && wants_hints(context.err())) {
       context.err() << "-w table names these columns, and `" << root().name()
                     << " status` explains the whole cluster.\n";
@@ -243,12 +353,12 @@ class HashKv final : public ClientCommand {
   Outcome<> run(Context& context, const std::vector<std::string>&) override {
     pb::HashKVRequest request;
     request.set_revision(revision_);
-    std::vector<EndpointHash> list;
+    ByEndpoint<pb::HashKVResponse> list;
     const auto errors = ask_each(context, is_cluster_, "hash", list, [&](Client& client) {
       return client.call(rpc::kHashKV, request, context.deadline());
     });
     if (!errors) return errors.error();
-    if (auto printed = context.printer().endpoint_hash(list); !printed) return printed;
+    if (auto printed = context.printer().print(hashes_report(list)); !printed) return printed;
     if (!errors->empty()) return Failure{kExitError, errors->back()};
     return {};
   }

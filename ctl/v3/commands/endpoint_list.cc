@@ -13,9 +13,7 @@ Outcome<std::vector<std::string>> endpoints_of(Context& context, Scope scope) {
   const auto members = (*client)->call(rpc::kMemberList, request, context.deadline());
   if (!members) {
     return Failure{
-        kExitError,
-        "failed to fetch endpoints from etcd cluster member list: " + error_text(members.error()),
-        {}};
+        kExitError, "--cluster cannot list the members: " + error_text(members.error()), {}};
   }
   std::vector<std::string> endpoints;
   for (const pb::Member& member : members->members()) {

@@ -12,8 +12,8 @@
 #include "common/text/go_text.h"
 #include "ctl/shell/io/input_file.h"
 #include "ctl/shell/io/terminal.h"
-#include "ctl/shell/text/go_number.h"
 #include "ctl/v3/client/key_range.h"
+#include "ctl/v3/commands/lease_id.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -32,13 +32,11 @@ Failure bad_feature(std::string text) {
 }
 
 Failure exclusive(const char* one, const char* other) {
-  return bad_args(
-      fmt::format("`--{}` and `--{}` cannot be set at the same time, choose one", one, other));
+  return bad_args(fmt::format("give --{} or --{}, not both", one, other));
 }
 
 Failure too_many_keys() {
-  return bad_args(
-      "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
+  return bad_args("--prefix and --from-key take one key; omit the flag or the second key");
 }
 
 // Sets a request's key and range_end from the arguments, --prefix and --from-key.
@@ -61,7 +59,8 @@ void set_range(Request& request, const std::vector<std::string>& args, bool is_p
 Outcome<bool> is_serializable(const std::string& consistency) {
   if (consistency == "s") return true;
   if (consistency == "l") return false;
-  return bad_feature("unknown consistency flag " + go_quoted(consistency));
+  return bad_feature("--consistency cannot be " + go_quoted(consistency) +
+                     "; write l (linearizable) or s (serializable)");
 }
 
 Outcome<> check_pattern(const std::vector<std::string>& args,
@@ -84,7 +83,7 @@ void GetFlags::declare(FlagSet& flags) {
   flags.add("sort-by", sort_by, "what to sort by: CREATE, KEY, MODIFY, VALUE or VERSION");
   flags.add("limit", limit, "maximum number of results (0: no limit)");
   flags.add("prefix", prefix, "get all keys that begin with <key>");
-  flags.add("from-key", from_key, "get all keys greater than or equal to <key>, in byte order");
+  flags.add("from-key", from_key, "get <key> and all keys that follow it in byte order");
   flags.add("rev", rev, "read the keys as of this revision (0: the newest)");
   flags.add("keys-only", keys_only, "get only the keys");
   flags.add("count-only", count_only, "get only the number of keys");
@@ -136,12 +135,12 @@ Outcome<> set_revisions(pb::RangeRequest& request, const GetFlags& flags) {
   request.set_min_mod_revision(std::max<std::int64_t>(flags.min_mod_rev, 0));
   request.set_max_mod_revision(std::max<std::int64_t>(flags.max_mod_rev, 0));
   if (flags.max_create_rev > 0 && flags.min_create_rev > flags.max_create_rev) {
-    return bad_feature(fmt::format("getMinCreateRev(={}) > getMaxCreateRev(={})",
+    return bad_feature(fmt::format("--min-create-rev={} is above --max-create-rev={}; swap them",
                                    flags.min_create_rev, flags.max_create_rev));
   }
   if (flags.max_mod_rev > 0 && flags.min_mod_rev > flags.max_mod_rev) {
-    return bad_feature(
-        fmt::format("getMinModRev(={}) > getMaxModRev(={})", flags.min_mod_rev, flags.max_mod_rev));
+    return bad_feature(fmt::format("--min-mod-rev={} is above --max-mod-rev={}; swap them",
+                                   flags.min_mod_rev, flags.max_mod_rev));
   }
   return {};
 }
@@ -150,7 +149,7 @@ Outcome<> set_revisions(pb::RangeRequest& request, const GetFlags& flags) {
 
 Outcome<pb::RangeRequest> GetFlags::request(const std::vector<std::string>& args) const {
   if (args.empty()) {
-    return bad_args("get command needs one argument as key and an optional argument as range_end");
+    return bad_args("get needs a key; write: get <key> [range_end]");
   }
   if (prefix && from_key) return exclusive("prefix", "from-key");
   if (keys_only && count_only) return exclusive("keys-only", "count-only");
@@ -184,11 +183,11 @@ void PutFlags::declare(FlagSet& flags) {
 }
 
 Outcome<pb::PutRequest> PutFlags::request(const std::vector<std::string>& args) const {
-  const Failure usage =
-      bad_args("put command needs 1 argument and input from stdin or 2 arguments");
+  const Failure usage = bad_args(
+      "put needs a key and a value; write: put <key> <value>, or send the value to standard input");
   if (args.empty()) return usage;
   if (ignore_value && args.size() > 1) {
-    return bad_args("put command needs only 1 argument when 'ignore-value' is set");
+    return bad_args("give a value or --ignore-value, not both");
   }
   pb::PutRequest request;
   request.set_key(args[0]);
@@ -203,9 +202,8 @@ Outcome<pb::PutRequest> PutFlags::request(const std::vector<std::string>& args) 
       return Failure{kExitError, too_large_text("standard input", input_bytes_max)};
     }
   }
-  const auto id = parse_int(lease, 16);
-  if (!id)
-    return bad_args(fmt::format("bad lease ID ({}), expecting ID in Hex", id.error().message));
+  const auto id = lease_id(lease);
+  if (!id) return id.error();
   request.set_lease(*id);
   request.set_prev_kv(prev_kv);
   request.set_ignore_value(ignore_value);
@@ -218,22 +216,21 @@ Outcome<pb::PutRequest> PutFlags::request(const std::vector<std::string>& args) 
 void DelFlags::declare(FlagSet& flags) {
   flags.add("prefix", prefix, "delete all keys that begin with <key>");
   flags.add("prev-kv", prev_kv, "also print the keys and values that were deleted");
-  flags.add("from-key", from_key, "delete all keys greater than or equal to <key>, in byte order");
+  flags.add("from-key", from_key, "delete <key> and all keys that follow it in byte order");
   flags.add("range", range, "delete a range at once, without the 2-second delay for cancelling");
 }
 
 Outcome<pb::DeleteRangeRequest> DelFlags::request(const std::vector<std::string>& args,
                                                   std::ostream& err) const {
   if (args.empty() || args.size() > 2) {
-    return bad_args("del command needs one argument as key and an optional argument as range_end");
+    return bad_args("del needs one key or two; write: del <key> [range_end]");
   }
   if (prefix && from_key) return exclusive("prefix", "from-key");
   if (args.size() > 1 && (prefix || from_key)) return too_many_keys();
   if (args.size() > 1 && !range) {
     err << fmt::format(
-               "Warning: Keys between {} and {} will be deleted. Please interrupt the command "
-               "within next 2 seconds to cancel. You can provide `--range` flag to avoid the "
-               "delay.\n",
+               "Warning: deleting all keys from {} up to {} in 2 seconds. Press Ctrl-C to keep "
+               "them. With --range, del does not wait.\n",
                go_quoted(args[0]), go_quoted(args[1]))
         << std::flush;
     std::this_thread::sleep_for(kCancelDelay);

@@ -1,22 +1,76 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "common/text/go_text.h"
 #include "ctl/shell/text/go_number.h"
 #include "ctl/shell/text/typed_seconds.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/lease_id.h"
 #include "ctl/v3/context.h"
+#include "ctl/v3/output/formats.h"
 
 namespace quorate::ctl::v3 {
 
 Outcome<std::int64_t> lease_id(const std::string& text) {
   const auto id = parse_int(text, 16);
-  if (!id) {
-    return bad_args(fmt::format("bad lease ID arg ({}), expecting ID in Hex", id.error().message));
-  }
-  return *id;
+  if (id) return *id;
+  return bad_args(go_quoted(text) +
+                  " is not a lease ID; write it in hexadecimal, as `lease list` prints it");
+}
+
+std::string lease_text(std::int64_t id) {
+  return fmt::format("{:016x}", static_cast<std::uint64_t>(id));
 }
 
 namespace {
+
+// In the next three reports, protobuf gets only the header, and JSON has the header's fields at its
+// top level.
+
+Report grant_report(const pb::LeaseGrantResponse& r) {
+  json::Object object = json_of(r.header());
+  object.add("ID", r.id()).add("TTL", r.ttl()).add("Error", r.error());
+  return {.message = &r.header(),
+          .text = fmt::format("lease {} granted with TTL({}s)\n", lease_text(r.id()), r.ttl()),
+          .json = object.text(),
+          .fields = [&r](Fields& fields) {
+            fields.header(r.header()).lease("ID", r.id()).add("TTL", r.ttl());
+          }};
+}
+
+enum class KeyList : bool { hidden, shown };
+
+Report remainder_report(const pb::LeaseTimeToLiveResponse& r, KeyList list) {
+  std::string state = fmt::format("granted with TTL({}s), remaining({}s)", r.grantedttl(), r.ttl());
+  if (list == KeyList::shown)
+    state += fmt::format(", attached keys([{}])", fmt::join(r.keys(), " "));
+  if (r.grantedttl() == 0 && r.ttl() == -1) state = "already expired";
+  const auto keys = json::each(r.keys(), [](std::string_view key) { return json::Base64{key}; });
+  json::Object object = json_of(r.header());
+  object.add("id", r.id()).add("ttl", r.ttl()).add("granted-ttl", r.grantedttl());
+  object.add("keys", keys.empty() ? std::nullopt : std::optional{keys});
+  return {.message = &r.header(),
+          .text = fmt::format("lease {} {}\n", lease_text(r.id()), state),
+          .json = object.text(),
+          .fields = [&r](Fields& fields) {
+            fields.header(r.header()).lease("ID", r.id());
+            fields.add("TTL", r.ttl()).add("GrantedTTL", r.grantedttl());
+            for (const std::string& key : r.keys()) fields.quoted("Key", key);
+          }};
+}
+
+Report leases_report(const pb::LeaseLeasesResponse& r) {
+  std::string text = fmt::format("found {} leases\n", r.leases_size());
+  for (const pb::LeaseStatus& lease : r.leases()) text += lease_text(lease.id()) + '\n';
+  const auto object_of = [](const auto& lease) { return json::Object{}.add("id", lease.id()); };
+  return {.message = &r.header(),
+          .text = std::move(text),
+          .json = json_of(r.header()).add("leases", json::each(r.leases(), object_of)).text(),
+          .fields = [&r](Fields& fields) {
+            fields.header(r.header());
+            for (const pb::LeaseStatus& lease : r.leases()) fields.lease("ID", lease.id());
+          }};
+}
 
 // etcdctl's message for a failed "grant" or "revoke".
 Failure failed_to(const char* what, const Failure& failure) {
@@ -44,14 +98,16 @@ class LeaseGrant final : public ClientCommand {
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return bad_args("lease grant command needs TTL argument");
+    if (args.size() != 1) return wrong_args();
     const auto ttl = parse_int(as_seconds(args[0]), 10);
-    if (!ttl) return bad_args(fmt::format("bad TTL ({})", ttl.error().message));
+    if (!ttl)
+      return bad_args(go_quoted(args[0]) +
+                      " is not a TTL; write a number of seconds, or a duration such as 1h30m");
     pb::LeaseGrantRequest request;
     request.set_ttl(*ttl);
     const auto response = context.ask(rpc::kLeaseGrant, request);
     if (!response) return failed_to("grant", response.error());
-    return context.printer().lease_grant(*response);
+    return context.printer().print(grant_report(*response));
   }
 };
 
@@ -65,14 +121,15 @@ class LeaseRevoke final : public ClientCommand {
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return bad_args("lease revoke command needs 1 argument");
+    if (args.size() != 1) return wrong_args();
     const auto id = lease_id(args[0]);
     if (!id) return id.error();
     pb::LeaseRevokeRequest request;
     request.set_id(*id);
     const auto response = context.ask(rpc::kLeaseRevoke, request);
     if (!response) return failed_to("revoke", response.error());
-    return context.printer().lease_revoke(*id, *response);
+    return context.printer().print(
+        confirmation(*response, "lease " + lease_text(*id) + " revoked"));
   }
 };
 
@@ -89,7 +146,7 @@ class LeaseTimeToLive final : public ClientCommand {
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return bad_args("lease timetolive command needs lease ID as argument");
+    if (args.size() != 1) return wrong_args();
     const auto id = lease_id(args[0]);
     if (!id) return id.error();
     pb::LeaseTimeToLiveRequest request;
@@ -97,7 +154,8 @@ class LeaseTimeToLive final : public ClientCommand {
     request.set_keys(has_keys_);
     const auto response = context.ask(rpc::kLeaseTimeToLive, request, TimeLimit::none);
     if (!response) return bad_connection(response.error());
-    return context.printer().time_to_live(*response, has_keys_ ? KeyList::shown : KeyList::hidden);
+    return context.printer().print(
+        remainder_report(*response, has_keys_ ? KeyList::shown : KeyList::hidden));
   }
 
  private:
@@ -116,7 +174,7 @@ class LeaseList final : public ClientCommand {
   Outcome<> run(Context& context, const std::vector<std::string>&) override {
     const auto response = context.ask(rpc::kLeaseLeases, {}, TimeLimit::none);
     if (!response) return bad_connection(response.error());
-    return context.printer().leases(*response);
+    return context.printer().print(leases_report(*response));
   }
 };
 

@@ -1,4 +1,4 @@
-// Parses a lease id in an argument.
+// A lease id in an argument, and in the output.
 #pragma once
 
 #include <cstdint>
@@ -10,5 +10,6 @@ namespace quorate::ctl::v3 {
 
 // The id is in hexadecimal, as the commands print it.
 Outcome<std::int64_t> lease_id(const std::string& text);
+[[nodiscard]] std::string lease_text(std::int64_t id);
 
 }  // namespace quorate::ctl::v3

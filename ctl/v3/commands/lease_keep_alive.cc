@@ -6,9 +6,19 @@
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/lease_id.h"
 #include "ctl/v3/context.h"
+#include "ctl/v3/output/formats.h"
 
 namespace quorate::ctl::v3 {
 namespace {
+
+Report renewal_report(const pb::LeaseKeepAliveResponse& r) {
+  return {.message = &r.header(),
+          .text = fmt::format("lease {} keepalived with TTL({})\n", lease_text(r.id()), r.ttl()),
+          .json = json_of(r.header()).add("ID", r.id()).add("TTL", r.ttl()).text(),
+          .fields = [&r](Fields& fields) {
+            fields.header(r.header()).lease("ID", r.id()).add("TTL", r.ttl());
+          }};
+}
 
 class LeaseKeepAlive final : public ClientCommand {
  public:
@@ -16,8 +26,8 @@ class LeaseKeepAlive final : public ClientCommand {
       : ClientCommand{{.use = "keep-alive [options] <leaseID>",
                        .summary = "Keep renewing a lease",
                        .description = "Renews a lease until the command is interrupted. Exits "
-                                      "with 1 if the lease expires or is\n"
-                                      "revoked, and with 2 if the cluster refuses to renew it or "
+                                      "with 1 once the lease has expired or was\nrevoked, and with "
+                                      "2 if the cluster refuses to renew it or "
                                       "does not respond for a whole TTL.",
                        .examples = "  quoratectl lease keep-alive 32695410dcc0ca06\n"
                                    "  quoratectl lease keep-alive 32695410dcc0ca06 --once",
@@ -26,7 +36,7 @@ class LeaseKeepAlive final : public ClientCommand {
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return bad_args("lease keep-alive command needs lease ID as argument");
+    if (args.size() != 1) return wrong_args();
     const auto id = lease_id(args[0]);
     if (!id) return id.error();
     const auto client = context.connect();
@@ -34,7 +44,7 @@ class LeaseKeepAlive final : public ClientCommand {
     if (!is_once_) return keep(context, **client, *id);
     const auto response = keep_alive_once(**client, *id);
     if (!response) return Failure{kExitBadConnection, error_text(response.error())};
-    return context.printer().keep_alive(*response);
+    return context.printer().print(renewal_report(*response));
   }
 
  private:
@@ -61,7 +71,7 @@ Outcome<> LeaseKeepAlive::keep(Context& context, Client& client, std::int64_t id
   const auto print = [&](const pb::LeaseKeepAliveResponse& response, BootTime) {
     was_renewed = true;
     refusal.reset();
-    printed = context.printer().keep_alive(response);
+    printed = context.printer().print(renewal_report(response));
     context.out().flush();
   };
   const KeepAlive keep_alive{client, id, {}, {.renewed = print, .failed = note}};
@@ -69,8 +79,7 @@ Outcome<> LeaseKeepAlive::keep(Context& context, Client& client, std::int64_t id
   if (!printed) return printed;
   if (!is_lease_gone(*end)) return Failure{kExitBadConnection, renewal_error_text(id, *end)};
   if (context.printer().format() == OutputFormat::simple) {
-    context.out() << fmt::format("lease {:016x} expired or revoked.\n",
-                                 static_cast<std::uint64_t>(id));
+    context.out() << fmt::format("lease {} expired or revoked.\n", lease_text(id));
   }
   return Failure{kExitError, error_text(*end)};
 }

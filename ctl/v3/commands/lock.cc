@@ -136,7 +136,7 @@ Outcome<> Lock::run_command(Context& context, Client& client, const Session& ses
 
 Outcome<> Lock::run(Context& context, const std::vector<std::string>& args) {
   if (args.empty()) {
-    return bad_args("lock takes a lock name argument and an optional command to execute");
+    return wrong_args();
   }
   const bool has_command = args.size() > 1;
   if (terminates_ && !has_command) return bad_args("--terminate needs a command");

@@ -16,9 +16,10 @@ constexpr std::chrono::seconds kCountEvery{30};
 
 // Reports a mirror's progress: a progress line on a terminal, and a count on standard output every
 // 30 seconds.
-class Report {
+class MirrorReport {
  public:
-  Report(Context& context) : context_{context}, timer_{context.loop()}, progress_{context.err()} {}
+  MirrorReport(Context& context)
+      : context_{context}, timer_{context.loop()}, progress_{context.err()} {}
 
   void watch(const Mirror& mirror) {
     timer_.set(kCountEvery, [this, &mirror] {
@@ -128,14 +129,13 @@ Outcome<std::unique_ptr<Client>> MakeMirror::connect_destination(
 }
 
 Outcome<> MakeMirror::run(Context& context, const std::vector<std::string>& args) {
-  if (args.size() != 1) return bad_args("make-mirror takes one destination argument");
+  if (args.size() != 1) return wrong_args();
   const auto destination = connect_destination(context, args[0]);
   if (!destination) return destination.error();
   const auto source = context.connect();
   if (!source) return source.error();
   if (has_no_dest_prefix_ && !dest_prefix_.empty()) {
-    return bad_args(
-        "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
+    return bad_args("give --dest-prefix or --no-dest-prefix, not both");
   }
   std::optional<StopSignals> signals{std::in_place, context.loop(), StopSignals::Ignored::left};
   for (Client* client : {source->get(), destination->get()}) {
@@ -152,7 +152,7 @@ Outcome<> MakeMirror::run(Context& context, const std::vector<std::string>& args
 
 // Mirrors until an error or a signal. Then prints the --rev with which a later run can resume.
 Failure MakeMirror::mirror(Context& context, Client& source, Client& destination) const {
-  Report report{context};
+  MirrorReport report{context};
   const Mirror* running = nullptr;
   Mirror mirror{source,
                 destination,

@@ -1,6 +1,9 @@
 #include <cctype>
 #include <ostream>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "common/text/comma_list.h"
 #include "common/text/shell_word.h"
 #include "common/text/url.h"
@@ -11,14 +14,37 @@
 #include "ctl/v3/context.h"
 #include "ctl/v3/members/adding.h"
 #include "ctl/v3/members/replace_command.h"
+#include "ctl/v3/output/formats.h"
 
 namespace quorate::ctl::v3 {
 namespace {
 
-// The one argument of remove, update and promote.
-Outcome<std::uint64_t> member_in(Context& context, const std::vector<std::string>& args) {
-  if (args.size() != 1) return bad_args("member ID is not provided");
-  return member_id(context, args[0], "bad member ID arg ({}), expecting ID in Hex");
+constexpr const char* kNoPeerUrls = "add the member's address: --peer-urls=http://HOST:2380";
+
+template <class Response>
+Outcome<> print_change(Context& context, std::uint64_t id, const char* verb,
+                       const Response& response) {
+  return context.printer().print({&response, fmt::format("Member {:16x} {} cluster {:16x}\n", id,
+                                                         verb, response.header().cluster_id())});
+}
+
+Report members_report(const pb::MemberListResponse& response) {
+  Table table{{"ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"}, {}};
+  for (const pb::Member& member : response.members()) {
+    table.rows.push_back(
+        {fmt::format("{:x}", member.id()), member.name().empty() ? "unstarted" : "started",
+         member.name(), fmt::to_string(fmt::join(member.peerurls(), ",")),
+         fmt::to_string(fmt::join(member.clienturls(), ",")), fmt::to_string(member.islearner())});
+  }
+  return {.message = &response, .table = table, .fields = [&response](Fields& fields) {
+            fields.header(response.header());
+            for (const pb::Member& member : response.members()) {
+              fields.id("ID", member.id()).quoted("Name", member.name());
+              for (const std::string& url : member.peerurls()) fields.quoted("PeerURL", url);
+              for (const std::string& url : member.clienturls()) fields.quoted("ClientURL", url);
+              fields.add("IsLearner", member.islearner()).line("");
+            }
+          }};
 }
 
 class MemberAdd final : public ClientCommand {
@@ -40,9 +66,9 @@ class MemberAdd final : public ClientCommand {
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.empty()) return bad_args("member name not provided");
+    if (args.empty()) return wrong_args();
     if (args.size() > 1) return too_many(args);
-    if (peer_urls_.empty()) return bad_args("member peer urls not provided");
+    if (peer_urls_.empty()) return bad_args(kNoPeerUrls);
     if (const auto urls = parse_urls(peer_urls_); !urls) {
       return Failure{kExitError, urls.error().message};
     }
@@ -56,7 +82,9 @@ class MemberAdd final : public ClientCommand {
     const auto response =
         auto_promote_ ? add_auto_promoted(context, request) : context.ask(rpc::kMemberAdd, request);
     if (!response) return response.error();
-    if (auto printed = context.printer().member_add(*response); !printed) return printed;
+    const pb::Member& added = response->member();
+    const char* const verb = added.islearner() ? "added as learner to" : "added to";
+    if (auto done = print_change(context, added.id(), verb, *response); !done) return done;
     if (shows_settings) {
       show_start_settings(context.out(), response->members(), response->member().id(), args[0],
                           peer_urls_);
@@ -91,13 +119,14 @@ class MemberRemove final : public ClientCommand {
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    const auto id = member_in(context, args);
+    if (args.size() != 1) return wrong_args();
+    const auto id = member_id(context, args[0]);
     if (!id) return id.error();
     pb::MemberRemoveRequest request;
     request.set_id(*id);
     const auto response = context.ask(rpc::kMemberRemove, request);
     if (!response) return response.error();
-    return context.printer().member_remove(*id, *response);
+    return print_change(context, *id, "removed from", *response);
   }
 };
 
@@ -114,19 +143,19 @@ class MemberUpdate final : public ClientCommand {
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return member_in(context, args).error();
-    if (peer_urls_.empty()) return bad_args("member peer urls not provided");
+    if (args.size() != 1) return wrong_args();
+    if (peer_urls_.empty()) return bad_args(kNoPeerUrls);
     if (const auto urls = parse_urls(peer_urls_); !urls) {
       return Failure{kExitError, urls.error().message};
     }
-    const auto id = member_in(context, args);
+    const auto id = member_id(context, args[0]);
     if (!id) return id.error();
     pb::MemberUpdateRequest request;
     request.set_id(*id);
     for (std::string& url : split_commas(peer_urls_)) request.add_peerurls(std::move(url));
     const auto response = context.ask(rpc::kMemberUpdate, request);
     if (!response) return response.error();
-    return context.printer().member_update(*id, *response);
+    return print_change(context, *id, "updated in", *response);
   }
 
  private:
@@ -144,13 +173,14 @@ class MemberPromote final : public ClientCommand {
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    const auto id = member_in(context, args);
+    if (args.size() != 1) return wrong_args();
+    const auto id = member_id(context, args[0]);
     if (!id) return id.error();
     pb::MemberPromoteRequest request;
     request.set_id(*id);
     const auto response = context.ask(rpc::kMemberPromote, request);
     if (!response) return response.error();
-    return context.printer().member_promote(*id, *response);
+    return print_change(context, *id, "promoted in", *response);
   }
 };
 
@@ -177,7 +207,7 @@ class MemberList final : public ClientCommand {
     request.set_linearizable(!*serializable);
     const auto response = context.ask(rpc::kMemberList, request);
     if (!response) return response.error();
-    return context.printer().member_list(*response);
+    return context.printer().print(members_report(*response));
   }
 
  private:

@@ -1,21 +1,18 @@
 #include "ctl/v3/commands/member_id.h"
 
 #include <algorithm>
-#include <unistd.h>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "common/text/go_text.h"
 #include "common/text/shell_word.h"
-#include "ctl/shell/io/terminal.h"
 #include "ctl/shell/text/go_number.h"
 #include "ctl/shell/text/member_name.h"
 
 namespace quorate::ctl::v3 {
 
-Outcome<std::uint64_t> member_id(Context& context, const std::string& word,
-                                 std::string_view error_form) {
+Outcome<std::uint64_t> member_id(Context& context, const std::string& word) {
   const auto as_id = parse_uint(word, 16);
   const auto client = context.connect();
   if (!client) return client.error();
@@ -50,12 +47,8 @@ Outcome<std::uint64_t> member_id(Context& context, const std::string& word,
   if (!found) return bad_args(found.error().message);
   if (*found) return **found;
   if (as_id) return *as_id;
-  Failure failure = bad_args(fmt::format(fmt::runtime(error_form), as_id.error().message));
-  if (is_terminal(STDERR_FILENO)) {
-    failure.after = fmt::format("No member is named {}. The members are {}.\n", go_quoted(word),
-                                fmt::join(names, ", "));
-  }
-  return failure;
+  return bad_args(fmt::format("no member is named {}; write a hexadecimal ID, or one of: {}",
+                              go_quoted(word), fmt::join(names, ", ")));
 }
 
 }  // namespace quorate::ctl::v3

@@ -23,8 +23,8 @@ class MoveLeader final : public ClientCommand {
 };
 
 Outcome<> MoveLeader::run(Context& context, const std::vector<std::string>& args) {
-  if (args.size() != 1) return bad_args("move-leader command needs 1 argument");
-  const auto target = member_id(context, args[0], "{}");
+  if (args.size() != 1) return wrong_args();
+  const auto target = member_id(context, args[0]);
   if (!target) return target.error();
   const auto config = context.client_config();
   if (!config) return config.error();
@@ -38,7 +38,9 @@ Outcome<> MoveLeader::run(Context& context, const std::vector<std::string>& args
     request.set_targetid(*target);
     const auto response = (*client)->call(rpc::kMoveLeader, request, context.deadline());
     if (!response) return Failure{kExitError, error_text(response.error())};
-    return context.printer().move_leader(status->leader(), *target, *response);
+    return context.printer().print(
+        {&*response,
+         fmt::format("Leadership transferred from {:x} to {:x}\n", status->leader(), *target)});
   }
   return bad_args(
       fmt::format("no leader endpoint given at [{}]", fmt::join(config->endpoints, " ")));

@@ -375,7 +375,7 @@ Outcome<Packing> SnapshotSave::packing() {
 }
 
 Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& args) {
-  if (args.size() != 1) return bad_args("snapshot save expects one argument <filename>");
+  if (args.size() != 1) return wrong_args();
   const auto packed = packing();
   if (!packed) return packed.error();
   const bool is_plain = packed->recipients.empty();

@@ -93,10 +93,8 @@ class Txn final : public ClientCommand {
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (!args.empty()) {
-      Failure failure = bad_args("txn command does not accept argument");
-      if (is_terminal(STDERR_FILENO))
-        failure.after = "To read the transaction from a file, use --file.\n";
-      return failure;
+      return bad_args(
+          "txn takes no arguments; send the transaction to standard input, or use --file");
     }
     const bool has_file = find_flag("--file")->was_given;
     if (has_file && is_interactive_) return bad_args("choose one of --file and --interactive");

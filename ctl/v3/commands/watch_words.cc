@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "common/text/go_text.h"
 #include "ctl/shell/newcomer.h"
 #include "ctl/shell/text/pattern.h"
 #include "ctl/shell/words.h"
@@ -16,9 +15,8 @@ namespace {
 
 const std::string kFirstWatchedKey(1, '\0');  // a request cannot name the key ""
 
-Failure bad_number(const char* more = "") {
-  return bad_args(std::string{"bad number of arguments"} + more);
-}
+constexpr const char* kNoWatchedKey = "watch needs a key; write: watch <key> [range_end]";
+constexpr const char* kNoWatchCommand = "no command follows --; add one, or omit --";
 
 }  // namespace
 
@@ -32,12 +30,12 @@ void WatchFlags::declare(FlagSet& flags) {
 }
 
 Outcome<pb::WatchCreateRequest> WatchFlags::request(const std::vector<std::string>& keys) const {
-  if (keys.empty()) return bad_number();
+  if (keys.empty()) return bad_args(kNoWatchedKey);
   if (pattern) {
     if (auto done = check_pattern(keys, {{"--prefix", prefix}}); !done) return done.error();
   }
   const bool has_end = keys.size() == 2;
-  if (has_end && prefix) return bad_args("`range_end` and `--prefix` are mutually exclusive");
+  if (has_end && prefix) return bad_args("give an end key or --prefix, not both");
   pb::WatchCreateRequest request;
   const std::string key = pattern ? Pattern{keys[0]}.prefix() : keys[0];
   request.set_key(key);
@@ -54,8 +52,7 @@ Outcome<pb::WatchCreateRequest> WatchFlags::request(const std::vector<std::strin
 
 Outcome<> WatchVariables::check() const {
   if (!key.empty() || range_end.empty()) return {};
-  return bad_args("ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END=" +
-                  go_quoted(range_end));
+  return bad_args("ETCDCTL_WATCH_RANGE_END needs ETCDCTL_WATCH_KEY; set both, or neither");
 }
 
 Outcome<WatchWords> split_watch_words(const std::vector<std::string>& args,
@@ -66,10 +63,10 @@ Outcome<WatchWords> split_watch_words(const std::vector<std::string>& args,
   words.keys.assign(args.begin(), behind);
   words.command.assign(behind, args.end());
   if (separator && words.command.empty()) {
-    return bad_number(" (found separator --, but no commands)");
+    return bad_args(kNoWatchCommand);
   }
   if (variables.key.empty()) return words;
-  if (!words.keys.empty()) return bad_number(" (found conflicting environment key)");
+  if (!words.keys.empty()) return bad_args("give a key or set ETCDCTL_WATCH_KEY, not both");
   words.keys.push_back(variables.key);
   if (!variables.range_end.empty()) words.keys.push_back(variables.range_end);
   return words;
@@ -87,11 +84,11 @@ Outcome<WatchLine> parse_watch(const std::string& text, std::vector<std::string>
                                const WatchVariables& variables) {
   words.erase(words.begin());
   if (words.empty() && variables.key.empty()) {
-    return bad_line(fmt::format("Invalid command {} (command type or key is not provided)", text));
+    return bad_line(fmt::format("Invalid command {} ({})", text, kNoWatchedKey));
   }
   // This error takes precedence over any other error in the line.
   if (!words.empty() && std::find(words.begin(), words.end(), "--") == words.end() - 1) {
-    return bad_number(" (found separator --, but no commands)");
+    return bad_args(kNoWatchCommand);
   }
   WatchFlags flags;
   FlagSet set;
@@ -103,7 +100,7 @@ Outcome<WatchLine> parse_watch(const std::string& text, std::vector<std::string>
   }
   if (parsed->wants_help) return bad_args("pflag: help requested");
   if (!parsed->separator && parsed->positionals.empty() && variables.key.empty()) {
-    return bad_number();
+    return bad_args(kNoWatchedKey);
   }
   auto split = split_watch_words(parsed->positionals, parsed->separator, variables);
   if (!split) return split.error();
@@ -118,12 +115,10 @@ Outcome<WatchLine> parse_watch(const std::string& text, std::vector<std::string>
 Outcome<WatchLine> parse_watch_line(const std::string& line, const WatchVariables& variables) {
   auto words = split_words(line);
   if (!words) return Failure{kExitBadInput, words.error().message};
-  if (words->empty()) {
-    return bad_line(fmt::format("Invalid command: {} (watch and progress supported)", line));
-  }
-  if (words->front() == "watch") return parse_watch(line, std::move(*words), variables);
-  if (words->front() == "progress") return WatchLine{WatchLine::Kind::progress, {}, {}, {}};
-  return bad_line(fmt::format("Invalid command {} (only support watch)", line));
+  const std::string name = words->empty() ? "" : words->front();
+  if (name == "watch") return parse_watch(line, std::move(*words), variables);
+  if (name == "progress") return WatchLine{WatchLine::Kind::progress, {}, {}, {}};
+  return bad_line(fmt::format("Invalid command {} (write watch <key>, or progress)", line));
 }
 
 }  // namespace quorate::ctl::v3

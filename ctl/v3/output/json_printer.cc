@@ -1,6 +1,3 @@
-// etcdctl prints Go's structs with encoding/json. Most of them are generated from the messages:
-// fields have their proto names, integers and enums are bare numbers, and empty fields are left
-// out. The structs of leases and watches belong to Go's client, and have their own shapes.
 #include <ostream>
 #include <set>
 #include <utility>
@@ -10,10 +7,8 @@
 #include <google/protobuf/reflection.h>
 
 #include "common/ensure.h"
-#include "common/json/writer.h"
 #include "common/text/hex.h"
-#include "ctl/v3/output/paged_printer.h"
-#include "ctl/v3/output/printers.h"
+#include "ctl/v3/output/formats.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -85,18 +80,12 @@ json::Object struct_of(const Message& message, const Exceptions& exceptions) {
   return out;
 }
 
-class JsonPrinter final : public Printer, public PagedPrinter {
+class JsonPrinter final : public Printer {
  public:
-  JsonPrinter(Hex hex, std::ostream& out) : hex_{hex}, out_{out} {}
+  JsonPrinter(Hex hex, std::ostream& out) : Printer{OutputFormat::json, hex, out} {}
 
-  [[nodiscard]] OutputFormat format() const override { return OutputFormat::json; }
   void show_counts(const std::vector<bool>& is_count) override { is_count_ = is_count; }
 
-  Outcome<> get(const pb::RangeResponse& r) override {
-    Exceptions exceptions;
-    if (!is_count_.empty() && is_count_.front()) exceptions.counts.insert(&r);
-    return say(struct_of(r, exceptions));
-  }
   Outcome<> del_page(const pb::DeleteRangeResponse& r, PagePlace place) override {
     if (place.is_first) {
       begin_pages(r);
@@ -110,7 +99,7 @@ class JsonPrinter final : public Printer, public PagedPrinter {
     if (place.is_first) begin_pages(r);
     continue_list("kvs", r.kvs(), place);
     if (r.more()) member("more") << "true";
-    if (r.count() != 0) member("count") << r.count();
+    if (r.count() != 0 || (!is_count_.empty() && is_count_.front())) member("count") << r.count();
     if (place.is_last) out_ << "}\n";
     return {};
   }
@@ -135,66 +124,10 @@ class JsonPrinter final : public Printer, public PagedPrinter {
                    .add("CancelReason", r.cancel_reason()));
   }
 
-  // In a lease response, the header's fields are at the top level.
-  Outcome<> lease_grant(const pb::LeaseGrantResponse& r) override {
-    return say(struct_of(r.header()).add("ID", r.id()).add("TTL", r.ttl()).add("Error", r.error()));
-  }
-  Outcome<> keep_alive(const pb::LeaseKeepAliveResponse& r) override {
-    return say(struct_of(r.header()).add("ID", r.id()).add("TTL", r.ttl()));
-  }
-  Outcome<> time_to_live(const pb::LeaseTimeToLiveResponse& r, KeyList) override {
-    const auto keys = json::each(r.keys(), [](std::string_view key) { return json::Base64{key}; });
-    return say(struct_of(r.header())
-                   .add("id", r.id())
-                   .add("ttl", r.ttl())
-                   .add("granted-ttl", r.grantedttl())
-                   .add("keys", keys.empty() ? std::nullopt : std::optional{keys}));
-  }
-  Outcome<> leases(const pb::LeaseLeasesResponse& r) override {
-    const auto lease = [](const auto& each) { return json::Object{}.add("id", each.id()); };
-    return say(struct_of(r.header()).add("leases", json::each(r.leases(), lease)));
-  }
-
-  Outcome<> endpoint_health(const std::vector<EndpointHealth>& list) override {
-    return show_each(list, [](const EndpointHealth& each) {
-      return json::Object{}
-          .add("endpoint", each.endpoint)
-          .add("health", each.is_healthy)
-          .add("took", each.took)
-          .add_unless_empty("error", each.error);
-    });
-  }
-  Outcome<> endpoint_status(const std::vector<EndpointStatus>& list) override {
-    return show_each(list, [](const EndpointStatus& each) {
-      return json::Object{}.add("Endpoint", each.endpoint).add("Status", struct_of(each.status));
-    });
-  }
-  Outcome<> endpoint_hash(const std::vector<EndpointHash>& list) override {
-    return show_each(list, [](const EndpointHash& each) {
-      return json::Object{}.add("Endpoint", each.endpoint).add("HashKV", struct_of(each.hash));
-    });
-  }
-  Outcome<> snapshot_status(const SnapshotStatus& s) override {
-    json::Object out;
-    out.add("hash", s.hash).add("revision", s.revision).add("totalKey", s.keys);
-    out.add("totalSize", s.bytes).add("version", s.version);
-    if (s.last_entry) out.add("lastTerm", s.last_entry->term).add("lastIndex", s.last_entry->index);
-    return say(out);
-  }
-  Outcome<> keys_hash(const KeysHash& h) override {
-    json::Object out;
-    out.add("hash", h.hash).add("hashRevision", h.revision).add("compactRevision", h.compacted);
-    return say(out);
-  }
-
  private:
   Outcome<> say(const json::Object& object) {
     out_ << object.text() << '\n';
     return {};
-  }
-  Outcome<> show(const Message& response) override {
-    const bool has_members = response.GetDescriptor()->FindFieldByName("members") != nullptr;
-    return say(struct_of(response, {.hex = has_members ? hex_ : Hex::no}));
   }
   void continue_list(const char* name,
                      const google::protobuf::RepeatedPtrField<mvccpb::KeyValue>& kvs,
@@ -220,20 +153,18 @@ class JsonPrinter final : public Printer, public PagedPrinter {
     if (std::exchange(has_member_, true)) out_ << ',';
     return out_ << '"' << name << "\":";
   }
-  template <class List, class Convert>
-  Outcome<> show_each(const List& list, Convert convert) {
-    out_ << json::text_of(json::each(list, convert)) << '\n';
-    return {};
-  }
 
-  Hex hex_;
-  std::ostream& out_;
   std::vector<bool> is_count_;
   bool is_list_open_ = false;  // between two pages
   bool has_member_ = false;    // of the object that the pages make up
 };
 
 }  // namespace
+
+json::Object json_of(const Message& message, Hex hex) {
+  const bool has_members = message.GetDescriptor()->FindFieldByName("members") != nullptr;
+  return struct_of(message, {.hex = has_members ? hex : Hex::no});
+}
 
 std::unique_ptr<Printer> make_json_printer(Hex hex, std::ostream& out) {
   return std::make_unique<JsonPrinter>(hex, out);

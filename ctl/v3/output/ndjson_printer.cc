@@ -26,9 +26,7 @@ std::string event_line(const mvccpb::Event& event) {
 
 class NdjsonPrinter final : public Printer {
  public:
-  explicit NdjsonPrinter(std::ostream& out) : out_{out} {}
-
-  [[nodiscard]] OutputFormat format() const override { return OutputFormat::json; }
+  explicit NdjsonPrinter(std::ostream& out) : Printer{OutputFormat::json, Hex::no, out} {}
 
   Outcome<> watch(const pb::WatchResponse& response) override {
     for (const mvccpb::Event& event : response.events()) out_ << event_line(event);
@@ -40,9 +38,6 @@ class NdjsonPrinter final : public Printer {
     }
     return {};
   }
-
- private:
-  std::ostream& out_;
 };
 
 }  // namespace

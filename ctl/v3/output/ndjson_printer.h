@@ -11,7 +11,7 @@ namespace quorate::ctl::v3 {
 
 inline constexpr std::string_view kNdjsonFormat = "ndjson";
 
-// Prints only the responses of a watch. `out` must outlive the printer.
+// For the responses of a watch. `out` must outlive the printer.
 [[nodiscard]] std::unique_ptr<Printer> make_ndjson_printer(std::ostream& out);
 
 }  // namespace quorate::ctl::v3

@@ -4,7 +4,7 @@ namespace quorate::ctl::v3 {
 
 void OutputFlags::declare(FlagSet& flags) {
   flags.add("write-out,w", write_out,
-            "output format (fields, json, protobuf, simple, table); watch also takes ndjson");
+            "print as simple, json, table, fields or protobuf; watch also takes ndjson");
   flags.add("hex", hex, "print keys, values and ids in hexadecimal");
 }
 

@@ -108,7 +108,7 @@ class DirectoryTest(PastCases, MemberCase):
         self.await_backup(member.put("k", "v"))
         variables = {"ETCDCTL_ENDPOINTS": member.url}
         words = ("history", "k", endpoints(member))
-        self.assertIn("conflicting", run_ctl(*words, variables=variables, status=1).stderr)
+        self.assertIn("conflicts with", run_ctl(*words, variables=variables, status=1).stderr)
         member.stop()
         self.assertIn("revision 2: created",
                       ctl_output(*words, "--from-file", self.source, variables=variables))

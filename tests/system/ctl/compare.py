@@ -31,6 +31,7 @@ A file of cases, line by line:
       mask REGEX                   what it matches is not compared, in either output
       drop REGEX                   matches are removed from both outputs: for text that 3.4 lacks
       sort                         compare the lines in sorted order
+      subject REGEX                the errors are worded differently, and both must match this
       accept WHAT REASON...        stdout, stderr or status differ, and why that is right. It is
                                    an error if they do not.
 
@@ -78,6 +79,7 @@ class Case:
         self.masks = []
         self.drops = []
         self.is_sorted = False
+        self.subject = None
         self.accepted = {}
 
 
@@ -134,6 +136,8 @@ class Script:
             case.masks.append(re.compile(rest.encode("utf-8")))
         elif word == "drop":
             case.drops.append(re.compile(rest.encode("utf-8")))
+        elif word == "subject":
+            case.subject = re.compile(rest.encode("utf-8"))
         elif word == "sort":
             case.is_sorted = True
         elif word == "accept":
@@ -391,7 +395,10 @@ def compare(case, theirs, ours):
         problems.append("  etcdctl is stuck: the case waits for what does not come")
     for what in ("stdout", "stderr", "status"):
         a, b = getattr(theirs, what), getattr(ours, what)
-        if a == b and what in case.accepted:
+        if what == "stderr" and case.subject:
+            if not (case.subject.search(a) and case.subject.search(b)):
+                problems.append(f"  subject:\n    etcdctl: {shown(a)}\n    quoratectl: {shown(b)}")
+        elif a == b and what in case.accepted:
             problems.append(f"  {what} no longer differs: drop `accept {what}`")
         elif a != b and what not in case.accepted:
             problems.append(f"  {what}:\n    etcdctl:    {shown(a)}\n    quoratectl: {shown(b)}")

@@ -457,7 +457,7 @@ class OfQuorate(OfBothServers, StatusCase):
     def test_a_wrong_setup_does_not_say_that_the_cluster_works(self):
         member = self.single()
         self.ctl(endpoints(member), "status", status=2, ETCDCTL_ENDPOINTS=member.url)
-        self.assertIn("conflicting environment variable", self.stderr)
+        self.assertIn("conflicts with --", self.stderr)
 
     def test_other_endpoints_and_members_to_come(self):
         one, other = self.single(name="one"), self.single(name="other")

@@ -32,9 +32,9 @@ class UtilityTest(ClusterCase):
 
     def test_refusals_are_those_of_etcdutl(self):
         place = f"--data-dir={self.member.directory}"
-        self.check(128, 'wrong target version format, expected "X.Y", got "3"', "migrate", place,
+        self.check(128, '--target-version cannot be "3"', "migrate", place,
                    "--target-version=3")
-        self.check(128, 'target version "3.4" not supported. Minimal "3.5"', "migrate", place,
+        self.check(128, '--target-version "3.4" is too old', "migrate", place,
                    "--target-version=3.4")
         self.check(1, "no such file or directory", "migrate", f"--data-dir={self.directory}/none",
                    "--target-version=3.6")

@@ -1,5 +1,7 @@
 #include <ostream>
 
+#include <fmt/format.h>
+
 #include "common/client/errors.h"
 #include "ctl/v3/client/http_get.h"
 #include "ctl/v3/commands/commands.h"
@@ -31,7 +33,7 @@ class AuthEnable final : public ClientCommand {
 };
 
 Outcome<> AuthEnable::run(Context& context, const std::vector<std::string>& args) {
-  if (!args.empty()) return bad_args("auth enable command does not accept any arguments");
+  if (!args.empty()) return wrong_args();
   const auto client = context.connect();
   if (!client) return client.error();
   const Deadline deadline = context.deadline();
@@ -93,7 +95,7 @@ class AuthDisable final : public ClientCommand {
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (!args.empty()) return bad_args("auth disable command does not accept any arguments");
+    if (!args.empty()) return wrong_args();
     const auto response = context.ask(rpc::kAuthDisable, {});
     if (!response) return response.error();
     context.out() << "Authentication Disabled\n";
@@ -111,10 +113,12 @@ class AuthStatus final : public ClientCommand {
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (!args.empty()) return bad_args("auth status command does not accept any arguments");
+    if (!args.empty()) return wrong_args();
     const auto response = context.ask(rpc::kAuthStatus, {});
     if (!response) return response.error();
-    return context.printer().auth_status(*response);
+    return context.printer().print(
+        {&*response, fmt::format("Authentication Status: {}\nAuthRevision: {}\n",
+                                 response->enabled(), response->authrevision())});
   }
 };
 

@@ -6,11 +6,11 @@ namespace quorate::ctl::v3 {
 
 void PermissionRangeFlags::declare(FlagSet& flags, const std::string& verb) {
   flags.add("prefix", prefix, verb + " all keys that begin with <key>");
-  flags.add("from-key", from_key, verb + " all keys greater than or equal to <key>, in byte order");
+  flags.add("from-key", from_key, verb + " <key> and all keys that follow it in byte order");
 }
 
 Outcome<PermissionRange> PermissionRangeFlags::range(const std::vector<std::string>& keys) const {
-  const Failure exclusive = bad_args("--from-key and --prefix flags are mutually exclusive");
+  const Failure exclusive = bad_args("give --prefix or --from-key, not both");
   // A permission cannot name the key "". As in etcdctl, an end key after "" is ignored.
   if (keys[0].empty()) {
     if (prefix && from_key) return exclusive;
@@ -18,8 +18,8 @@ Outcome<PermissionRange> PermissionRangeFlags::range(const std::vector<std::stri
     return PermissionRange{std::string(1, '\0'), is_open ? kOpenRangeEnd : ""};
   }
   const bool has_end = keys.size() > 1;
-  if (has_end && prefix) return bad_args("unexpected endkey argument with --prefix flag");
-  if (has_end && from_key) return bad_args("unexpected endkey argument with --from-key flag");
+  if (has_end && prefix) return bad_args("give an end key or --prefix, not both");
+  if (has_end && from_key) return bad_args("give an end key or --from-key, not both");
   if (prefix && from_key) return exclusive;
   PermissionRange range{keys[0], has_end ? keys[1] : ""};
   if (prefix) range.end = prefix_end(keys[0]);

@@ -1,16 +1,34 @@
 #include <algorithm>
 #include <cctype>
 
+#include <fmt/format.h>
+
+#include "common/text/go_text.h"
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/commands/auth/permission_range.h"
+#include "ctl/v3/commands/auth/role_report.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/context.h"
+#include "ctl/v3/output/formats.h"
 
 namespace quorate::ctl::v3 {
 namespace {
 
-Failure needs_role_name(const char* command) {
-  return bad_args(std::string{"role "} + command + " command requires role name as its argument");
+std::string interval_text(const std::string& key, const std::string& end) {
+  return '[' + key + ", " + (end == kOpenRangeEnd ? "<open ended>" : end + ')');
+}
+
+// One line for each range of keys to which the role has this kind of access.
+std::string permitted_keys(const pb::AuthRoleGetResponse& role, authpb::Permission::Type kind) {
+  std::string text;
+  for (const authpb::Permission& each : role.perm()) {
+    if (each.permtype() != kind && each.permtype() != authpb::Permission::READWRITE) continue;
+    const std::string& key = each.key();
+    text += '\t' + (each.range_end().empty() ? key : interval_text(key, each.range_end()));
+    if (!key.empty() && prefix_end(key) == each.range_end()) text += " (prefix " + key + ')';
+    text += '\n';
+  }
+  return text;
 }
 
 class RoleAdd final : public ClientCommand {
@@ -23,12 +41,12 @@ class RoleAdd final : public ClientCommand {
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return needs_role_name("add");
+    if (args.size() != 1) return wrong_args();
     pb::AuthRoleAddRequest request;
     request.set_name(args[0]);
     const auto response = context.ask(rpc::kRoleAdd, request, TimeLimit::none);
     if (!response) return response.error();
-    return context.printer().role_add(args[0], *response);
+    return context.printer().print(confirmation(*response, "Role " + args[0] + " created"));
   }
 };
 
@@ -42,12 +60,12 @@ class RoleDelete final : public ClientCommand {
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return needs_role_name("delete");
+    if (args.size() != 1) return wrong_args();
     pb::AuthRoleDeleteRequest request;
     request.set_role(args[0]);
     const auto response = context.ask(rpc::kRoleDelete, request, TimeLimit::none);
     if (!response) return response.error();
-    return context.printer().role_delete(args[0], *response);
+    return context.printer().print(confirmation(*response, "Role " + args[0] + " deleted"));
   }
 };
 
@@ -61,12 +79,12 @@ class RoleGet final : public ClientCommand {
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return needs_role_name("get");
+    if (args.size() != 1) return wrong_args();
     pb::AuthRoleGetRequest request;
     request.set_role(args[0]);
     const auto response = context.ask(rpc::kRoleGet, request, TimeLimit::none);
     if (!response) return response.error();
-    return context.printer().role_get(args[0], *response);
+    return context.printer().print(role_report(args[0], *response));
   }
 };
 
@@ -80,10 +98,17 @@ class RoleList final : public ClientCommand {
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (!args.empty()) return bad_args("role list command requires no arguments");
+    if (!args.empty()) return wrong_args();
     const auto response = context.ask(rpc::kRoleList, {}, TimeLimit::none);
     if (!response) return response.error();
-    return context.printer().role_list(*response);
+    std::string text;
+    std::string field = "\"Roles\" :";
+    for (const std::string& role : response->roles()) {
+      text += role + '\n';
+      field += ' ' + go_quoted(role);
+    }
+    const auto fields = [&](Fields& lines) { lines.header(response->header()).line(field); };
+    return context.printer().print({.message = &*response, .text = text, .fields = fields});
   }
 };
 
@@ -114,9 +139,7 @@ class RoleGrant final : public ClientCommand {
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (args.size() < 3) {
-      return bad_args(
-          "role grant command requires role name, permission type, and key [endkey] as its "
-          "argument");
+      return wrong_args();
     }
     const auto type = permission_type(args[1]);
     if (!type) return type.error();
@@ -129,7 +152,7 @@ class RoleGrant final : public ClientCommand {
     request.mutable_perm()->set_range_end(std::move(range->end));
     const auto response = context.ask(rpc::kRoleGrantPermission, request, TimeLimit::none);
     if (!response) return response.error();
-    return context.printer().role_grant(args[0], *response);
+    return context.printer().print(confirmation(*response, "Role " + args[0] + " updated"));
   }
 
  private:
@@ -151,8 +174,7 @@ class RoleRevoke final : public ClientCommand {
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (args.size() < 2) {
-      return bad_args(
-          "role revoke-permission command requires role name and key [endkey] as its argument");
+      return wrong_args();
     }
     const auto range = range_.range({args.begin() + 1, args.end()});
     if (!range) return range.error();
@@ -162,7 +184,10 @@ class RoleRevoke final : public ClientCommand {
     request.set_range_end(range->end);
     const auto response = context.ask(rpc::kRoleRevokePermission, request, TimeLimit::none);
     if (!response) return response.error();
-    return context.printer().role_revoke(args[0], args[1], range->end, *response);
+    const std::string keys =
+        range->end.empty() ? "key " + args[1] : "range " + interval_text(args[1], range->end);
+    return context.printer().print(
+        confirmation(*response, "Permission of " + keys + " is revoked from role " + args[0]));
   }
 
  private:
@@ -170,6 +195,23 @@ class RoleRevoke final : public ClientCommand {
 };
 
 }  // namespace
+
+Report role_report(const std::string& role, const pb::AuthRoleGetResponse& response) {
+  // The root role may do everything, even though no permissions were granted to it.
+  const char* const all = role == "root" && response.perm().empty() ? "\t[, <open ended>\n" : "";
+  return {.message = &response,
+          .text = fmt::format("Role {}\nKV Read:\n{}{}KV Write:\n{}{}", role, all,
+                              permitted_keys(response, authpb::Permission::READ), all,
+                              permitted_keys(response, authpb::Permission::WRITE)),
+          .fields = [&response](Fields& fields) {
+            fields.header(response.header());
+            for (const authpb::Permission& each : response.perm()) {
+              // Two blanks behind the colon here and nowhere else, as etcdctl has it.
+              fields.add("PermType", ' ' + authpb::Permission::Type_Name(each.permtype()));
+              fields.quoted("Key", each.key()).quoted("RangeEnd", each.range_end());
+            }
+          }};
+}
 
 std::unique_ptr<Command> make_role() {
   auto group = std::make_unique<CommandGroup>(About{.use = "role <subcommand>",

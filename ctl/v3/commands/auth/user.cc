@@ -6,8 +6,10 @@
 #include "ctl/shell/failure.h"
 #include "ctl/shell/invocation.h"
 #include "ctl/shell/typed_values.h"
+#include "ctl/v3/commands/auth/role_report.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/context.h"
+#include "ctl/v3/output/formats.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -34,12 +36,8 @@ Outcome<std::string> new_password(const std::string& user, PasswordSource source
   if (first.empty()) return bad_args("empty password");
   const auto second = input.ask_secret(
       fmt::format("Type password of {} again for confirmation: ", user), invocation.out);
-  if (second != first) return bad_args("given passwords are different");
+  if (second != first) return bad_args("the two passwords differ; run the command again");
   return first;
-}
-
-Failure needs_name(const char* command) {
-  return bad_args(std::string{"user "} + command + " command requires user name as its argument");
 }
 
 class UserAdd final : public ClientCommand {
@@ -60,7 +58,7 @@ class UserAdd final : public ClientCommand {
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return needs_name("add");
+    if (args.size() != 1) return wrong_args();
     pb::AuthUserAddRequest request;
     if (auto done = name(context, args[0], request); !done) return done;
     warn_of_line_end(request.password(), context.err());
@@ -73,7 +71,7 @@ class UserAdd final : public ClientCommand {
     }
     const auto response = context.ask(rpc::kUserAdd, request, TimeLimit::none);
     if (!response) return response.error();
-    return context.printer().user_add(request.name(), *response);
+    return context.printer().print(confirmation(*response, "User " + request.name() + " created"));
   }
 
  private:
@@ -117,12 +115,12 @@ class UserDelete final : public ClientCommand {
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return needs_name("delete");
+    if (args.size() != 1) return wrong_args();
     pb::AuthUserDeleteRequest request;
     request.set_name(args[0]);
     const auto response = context.ask(rpc::kUserDelete, request, TimeLimit::none);
     if (!response) return response.error();
-    return context.printer().user_delete(args[0], *response);
+    return context.printer().print(confirmation(*response, "User " + args[0] + " deleted"));
   }
 };
 
@@ -139,14 +137,18 @@ class UserGet final : public ClientCommand {
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return needs_name("get");
+    if (args.size() != 1) return wrong_args();
     const auto client = context.connect();
     if (!client) return client.error();
     pb::AuthUserGetRequest request;
     request.set_name(args[0]);
     const auto response = (*client)->call(rpc::kUserGet, request, {});
     if (!response) return Failure{kExitError, error_text(response.error())};
-    if (!has_detail_) return context.printer().user_get(args[0], *response);
+    if (!has_detail_) {
+      std::string text = "User: " + args[0] + "\nRoles:";
+      for (const std::string& role : response->roles()) text += ' ' + role;
+      return context.printer().print({&*response, text + '\n'});
+    }
     context.out() << "User: " << args[0] << '\n';
     for (const std::string& role : response->roles()) {
       context.out() << '\n';
@@ -161,7 +163,7 @@ class UserGet final : public ClientCommand {
     request.set_role(role);
     const auto response = client.call(rpc::kRoleGet, request, {});
     if (!response) return Failure{kExitError, error_text(response.error())};
-    return context.printer().role_get(role, *response);
+    return context.printer().print(role_report(role, *response));
   }
 
   bool has_detail_ = false;
@@ -177,10 +179,12 @@ class UserList final : public ClientCommand {
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (!args.empty()) return bad_args("user list command requires no arguments");
+    if (!args.empty()) return wrong_args();
     const auto response = context.ask(rpc::kUserList, {}, TimeLimit::none);
     if (!response) return response.error();
-    return context.printer().user_list(*response);
+    std::string text;
+    for (const std::string& user : response->users()) text += user + '\n';
+    return context.printer().print({&*response, text});
   }
 };
 
@@ -199,7 +203,7 @@ class UserPassword final : public ClientCommand {
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return needs_name("passwd");
+    if (args.size() != 1) return wrong_args();
     const auto password =
         new_password(args[0], is_interactive_ ? PasswordSource::prompts : PasswordSource::words,
                      context.invocation());
@@ -212,7 +216,7 @@ class UserPassword final : public ClientCommand {
     request.set_password(*password);
     const auto response = context.ask(rpc::kUserChangePassword, request, TimeLimit::none);
     if (!response) return response.error();
-    return context.printer().user_password(*response);
+    return context.printer().print(confirmation(*response, "Password updated"));
   }
 
  private:
@@ -230,14 +234,15 @@ class UserGrantRole final : public ClientCommand {
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (args.size() != 2) {
-      return bad_args("user grant command requires user name and role name as its argument");
+      return wrong_args();
     }
     pb::AuthUserGrantRoleRequest request;
     request.set_user(args[0]);
     request.set_role(args[1]);
     const auto response = context.ask(rpc::kUserGrantRole, request, TimeLimit::none);
     if (!response) return response.error();
-    return context.printer().user_grant(args[0], args[1], *response);
+    return context.printer().print(
+        confirmation(*response, fmt::format("Role {} is granted to user {}", args[1], args[0])));
   }
 };
 
@@ -252,14 +257,15 @@ class UserRevokeRole final : public ClientCommand {
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (args.size() != 2) {
-      return bad_args("user revoke-role requires user name and role name as its argument");
+      return wrong_args();
     }
     pb::AuthUserRevokeRoleRequest request;
     request.set_name(args[0]);
     request.set_role(args[1]);
     const auto response = context.ask(rpc::kUserRevokeRole, request, TimeLimit::none);
     if (!response) return response.error();
-    return context.printer().user_revoke(args[0], args[1], *response);
+    return context.printer().print(
+        confirmation(*response, fmt::format("Role {} is revoked from user {}", args[1], args[0])));
   }
 };
 

@@ -35,7 +35,7 @@ Outcome<LoadSize> CheckFlags::size() const {
   for (const Name& name : kNames) {
     if (load == name.text) return name.size;
   }
-  return Failure{kExitBadFeature, "unknown load option " + load};
+  return Failure{kExitBadFeature, "--load cannot be " + go_quoted(load) + "; write s, m, l or xl"};
 }
 
 namespace {

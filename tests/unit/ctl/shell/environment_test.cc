@@ -69,9 +69,7 @@ TEST_CASE("a flag and its variable at once are a failure, even when they agree")
     CHECK(done.error().status == 1);
     CHECK(done.error().text.empty());
     CHECK(fixture.says("\"level\":\"fatal\""));
-    CHECK(
-        fixture.says("\"msg\":\"conflicting environment variable is shadowed by corresponding "
-                     "command-line flag (either unset environment variable or disable flag))\""));
+    CHECK(fixture.says("\"msg\":\"ETCDCTL_HEX conflicts with --hex; unset the variable"));
     CHECK(fixture.says("\"environment-variable\":\"ETCDCTL_HEX\""));
   }
 }

@@ -140,7 +140,8 @@ TEST_CASE("errors are worded as etcdctl's") {
         "invalid argument \"-1\" for \"--max-txn-ops\" flag: strconv.ParseUint: parsing \"-1\": "
         "invalid syntax");
   CHECK(error({"--timeout", "5"}) ==
-        "invalid argument \"5\" for \"--timeout\" flag: time: missing unit in duration \"5\"");
+        "invalid argument \"5\" for \"--timeout\" flag: write a number with the unit ms, s, m or "
+        "h, such as 90s or 1h30m");
   CHECK(error({"--prefix=x"}) ==
         "invalid argument \"x\" for \"--prefix\" flag: strconv.ParseBool: parsing \"x\": "
         "invalid syntax");

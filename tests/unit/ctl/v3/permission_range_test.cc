@@ -33,9 +33,8 @@ TEST_CASE("the empty key is the first one") {
 }
 
 TEST_CASE("a permission with contradictory arguments is refused") {
-  CHECK(kBoth.range({"k"}).error().text == "--from-key and --prefix flags are mutually exclusive");
+  CHECK(kBoth.range({"k"}).error().text == "give --prefix or --from-key, not both");
   CHECK(kBoth.range({""}).error().status == 128);
-  CHECK(kPrefix.range({"a", "b"}).error().text == "unexpected endkey argument with --prefix flag");
-  CHECK(kFromKey.range({"a", "b"}).error().text ==
-        "unexpected endkey argument with --from-key flag");
+  CHECK(kPrefix.range({"a", "b"}).error().text == "give an end key or --prefix, not both");
+  CHECK(kFromKey.range({"a", "b"}).error().text == "give an end key or --from-key, not both");
 }

@@ -1,4 +1,4 @@
-// For each recorded response, the printers must print what a real etcdctl printed.
+// For each recorded response, quoratectl must print what a real etcdctl printed.
 #include <fstream>
 #include <functional>
 #include <map>
@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include "ctl/v3/output/printer.h"
+#include "tests/unit/ctl/v3/canned_run.h"
 
 using namespace quorate::ctl;
 using namespace quorate::ctl::v3;
@@ -55,14 +56,6 @@ Message parse(const Record& record) {
   return message;
 }
 
-// Returns one word of the command, such as the name of the user or role.
-std::string word(const Record& record, std::size_t index) {
-  std::istringstream words{record.command};
-  std::string text;
-  for (std::size_t i = 0; i <= index; ++i) words >> text;
-  return text;
-}
-
 using Print = std::function<Outcome<>(Printer&, const Record&)>;
 
 const std::map<std::string, Print>& prints() {
@@ -73,48 +66,7 @@ const std::map<std::string, Print>& prints() {
       {"DeleteRangeResponse",
        [](Printer& p, const Record& r) { return p.del(parse<pb::DeleteRangeResponse>(r)); }},
       {"TxnResponse", [](Printer& p, const Record& r) { return p.txn(parse<pb::TxnResponse>(r)); }},
-      {"MemberListResponse",
-       [](Printer& p, const Record& r) { return p.member_list(parse<pb::MemberListResponse>(r)); }},
-      {"AuthUserAddResponse",
-       [](Printer& p, const Record& r) {
-         const std::string name = word(r, 2);
-         return p.user_add(name.substr(0, name.find(':')), parse<pb::AuthUserAddResponse>(r));
-       }},
-      {"AuthUserGetResponse",
-       [](Printer& p, const Record& r) {
-         return p.user_get(word(r, 2), parse<pb::AuthUserGetResponse>(r));
-       }},
-      {"AuthUserListResponse",
-       [](Printer& p, const Record& r) { return p.user_list(parse<pb::AuthUserListResponse>(r)); }},
-      {"AuthUserDeleteResponse",
-       [](Printer& p, const Record& r) {
-         return p.user_delete(word(r, 2), parse<pb::AuthUserDeleteResponse>(r));
-       }},
-      {"AuthUserGrantRoleResponse",
-       [](Printer& p, const Record& r) {
-         return p.user_grant(word(r, 2), word(r, 3), parse<pb::AuthUserGrantRoleResponse>(r));
-       }},
-      {"AuthUserRevokeRoleResponse",
-       [](Printer& p, const Record& r) {
-         return p.user_revoke(word(r, 2), word(r, 3), parse<pb::AuthUserRevokeRoleResponse>(r));
-       }},
-      {"AuthRoleAddResponse",
-       [](Printer& p, const Record& r) {
-         return p.role_add(word(r, 2), parse<pb::AuthRoleAddResponse>(r));
-       }},
-      {"AuthRoleGetResponse",
-       [](Printer& p, const Record& r) {
-         return p.role_get(word(r, 2), parse<pb::AuthRoleGetResponse>(r));
-       }},
-      {"AuthRoleListResponse",
-       [](Printer& p, const Record& r) { return p.role_list(parse<pb::AuthRoleListResponse>(r)); }},
-      {"AuthRoleDeleteResponse",
-       [](Printer& p, const Record& r) {
-         return p.role_delete(word(r, 2), parse<pb::AuthRoleDeleteResponse>(r));
-       }},
-      {"AuthRoleGrantPermissionResponse", [](Printer& p, const Record& r) {
-         return p.role_grant(word(r, 2), parse<pb::AuthRoleGrantPermissionResponse>(r));
-       }}};
+  };
   return kPrints;
 }
 
@@ -134,21 +86,20 @@ std::string as_in_later_versions(std::string text) {
   return replaced(std::move(text), "\"Revision\" : 0\n", "");
 }
 
-struct Printed {
-  std::string text;
-  Outcome<> outcome;
-};
-
-Printed print(const Record& record, const std::string& form) {
+// Keys go straight to a printer, because their commands may read standard input.
+CannedRun print(const Record& record, const std::string& form) {
+  if (!prints().contains(record.type)) {
+    return run_with_response(record.command + " -w " + form, record.response);
+  }
   std::ostringstream out;
   std::ostringstream err;
   const bool is_hex = form.find(" --hex") != std::string::npos;
   const auto format = parse_output_format(form.substr(0, form.find(' ')));
   REQUIRE(format.has_value());
   const auto printer = make_printer(*format, is_hex ? Hex::yes : Hex::no, out, err);
-  auto outcome = prints().at(record.type)(*printer, record);
-  CHECK(err.str().empty());
-  return {out.str(), outcome};
+  const auto outcome = prints().at(record.type)(*printer, record);
+  if (!outcome) err << "Error: " << outcome.error().text << '\n';
+  return {outcome ? 0 : outcome.error().status, "", out.str(), err.str()};
 }
 
 }  // namespace
@@ -160,15 +111,16 @@ TEST_CASE("responses are printed as etcdctl prints them, in every form") {
     INFO(record.command);
     for (const auto& [form, text] : record.forms) {
       INFO(form);
-      CHECK(print(record, form).text == as_in_later_versions(text));
+      const CannedRun printed = print(record, form);
+      CHECK(printed.out == as_in_later_versions(text));
+      CHECK(printed.err.empty());
     }
     for (const std::string& form : record.refused) {
-      const Printed printed = print(record, form);
-      REQUIRE(printed.outcome.has_error());
-      CHECK(printed.outcome.error().status == kExitBadFeature);
-      CHECK(printed.outcome.error().text == form + " not supported as output format");
-      CHECK(printed.text.empty());
+      const CannedRun printed = print(record, form);
+      CHECK(printed.status == kExitBadFeature);
+      CHECK(printed.err.starts_with("Error: " + form + " not supported as output format"));
+      CHECK(printed.out.empty());
     }
-    CHECK(print(record, "protobuf").text == record.response);
+    CHECK(print(record, "protobuf").out == record.response);
   }
 }

@@ -80,11 +80,11 @@ TEST_CASE("get does not request the server's default order") {
 TEST_CASE("get refuses contradictory flags") {
   CHECK(get_failure({}).status == 128);
   CHECK(get_failure({"k", "--prefix", "--from-key"}).text ==
-        "`--prefix` and `--from-key` cannot be set at the same time, choose one");
+        "give --prefix or --from-key, not both");
   CHECK(get_failure({"k", "--keys-only", "--count-only"}).text ==
-        "`--keys-only` and `--count-only` cannot be set at the same time, choose one");
+        "give --keys-only or --count-only, not both");
   CHECK(get_failure({"k", "--min-create-rev=5", "--max-create-rev=2"}).text ==
-        "getMinCreateRev(=5) > getMaxCreateRev(=2)");
+        "--min-create-rev=5 is above --max-create-rev=2; swap them");
   CHECK(get_failure({"k", "--min-mod-rev=5", "--max-mod-rev=2"}).status == 4);
   CHECK(get_failure({"k", "--order=up"}).status == 4);
 }

@@ -38,7 +38,7 @@ TEST_CASE("the words after -- are the command") {
   CHECK(words.command == Words{"sh", "-c"});
   CHECK(split_watch_words({"a"}, std::nullopt, kNoVariables).value().command.empty());
   CHECK(split_watch_words({"sh"}, 0, kNoVariables).value().keys.empty());
-  CHECK(split_error({"a"}, 1) == "bad number of arguments (found separator --, but no commands)");
+  CHECK(split_error({"a"}, 1) == "no command follows --; add one, or omit --");
 }
 
 TEST_CASE("variables can replace the keys of a watch, but conflict with given keys") {
@@ -46,15 +46,13 @@ TEST_CASE("variables can replace the keys of a watch, but conflict with given ke
   const WatchVariables range{"k", "m"};
   CHECK(split_watch_words({}, std::nullopt, key).value().keys == Words{"k"});
   CHECK(split_watch_words({"sh"}, 0, range).value().keys == Words{"k", "m"});
-  CHECK(split_error({"a"}, std::nullopt, key) ==
-        "bad number of arguments (found conflicting environment key)");
-  CHECK(split_error({"a", "sh"}, 1, key) ==
-        "bad number of arguments (found conflicting environment key)");
+  CHECK(split_error({"a"}, std::nullopt, key) == "give a key or set ETCDCTL_WATCH_KEY, not both");
+  CHECK(split_error({"a", "sh"}, 1, key) == "give a key or set ETCDCTL_WATCH_KEY, not both");
   CHECK(kNoVariables.check().has_value());
   CHECK(range.check().has_value());
   const WatchVariables no_key{"", "x"};
   CHECK(no_key.check().error().text ==
-        "ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END=\"x\"");
+        "ETCDCTL_WATCH_RANGE_END needs ETCDCTL_WATCH_KEY; set both, or neither");
 }
 
 TEST_CASE("keys and flags become the watch that is asked for") {
@@ -63,7 +61,7 @@ TEST_CASE("keys and flags become the watch that is asked for") {
   CHECK(flags.request({"a", "c"})->range_end() == "c");
   // More than two: only the first one counts.
   CHECK(flags.request({"a", "c", "d"})->range_end().empty());
-  CHECK(flags.request({}).error().text == "bad number of arguments");
+  CHECK(flags.request({}).error().text == "watch needs a key; write: watch <key> [range_end]");
   flags.prefix = true;
   flags.rev = 7;
   flags.prev_kv = true;
@@ -75,8 +73,7 @@ TEST_CASE("keys and flags become the watch that is asked for") {
   CHECK(request.progress_notify());
   CHECK(flags.request({""})->key() == kOneNul);
   CHECK(flags.request({""})->range_end() == kOneNul);
-  CHECK(flags.request({"a", "c"}).error().text ==
-        "`range_end` and `--prefix` are mutually exclusive");
+  CHECK(flags.request({"a", "c"}).error().text == "give an end key or --prefix, not both");
 }
 
 TEST_CASE("a line asks for a watch, with flags and a command of its own") {
@@ -92,23 +89,23 @@ TEST_CASE("a line asks for a watch, with flags and a command of its own") {
 }
 
 TEST_CASE("a line that cannot be parsed gets an error message") {
-  CHECK(line("").complaint == "Invalid command:  (watch and progress supported)");
-  CHECK(line("get foo").complaint == "Invalid command get foo (only support watch)");
-  CHECK(line("watch").complaint == "Invalid command watch (command type or key is not provided)");
+  CHECK(line("").complaint == "Invalid command  (write watch <key>, or progress)");
+  CHECK(line("get foo").complaint == "Invalid command get foo (write watch <key>, or progress)");
+  CHECK(line("watch").complaint ==
+        "Invalid command watch (watch needs a key; write: watch <key> [range_end])");
   CHECK(line("watch a b --prefix").complaint ==
-        "Invalid command watch a b --prefix (`range_end` and `--prefix` are mutually exclusive)");
+        "Invalid command watch a b --prefix (give an end key or --prefix, not both)");
   CHECK(line("watch -- echo").complaint ==
-        "Invalid command watch -- echo (bad number of arguments)");
+        "Invalid command watch -- echo (watch needs a key; write: watch <key> [range_end])");
 }
 
 TEST_CASE("some lines end the command, as with etcdctl") {
   CHECK(line_failure("watch foo --nosuchflag").text == "unknown flag: --nosuchflag");
   CHECK(line_failure("watch foo --nosuchflag").status == kExitBadArgs);
-  CHECK(line_failure("watch --prefix").text == "bad number of arguments");
-  CHECK(line_failure("watch foo --").text ==
-        "bad number of arguments (found separator --, but no commands)");
+  CHECK(line_failure("watch --prefix").text == "watch needs a key; write: watch <key> [range_end]");
+  CHECK(line_failure("watch foo --").text == "no command follows --; add one, or omit --");
   CHECK(line_failure("watch --", {"k", ""}).status == kExitBadArgs);
   CHECK(line_failure("watch foo", {"k", ""}).text ==
-        "bad number of arguments (found conflicting environment key)");
+        "give a key or set ETCDCTL_WATCH_KEY, not both");
   CHECK(line_failure("watch \"f\\q\"").status == kExitBadInput);
 }

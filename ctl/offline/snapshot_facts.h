@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-namespace quorate::ctl::v3 {
+namespace quorate::ctl::offline {
 
 struct LastEntry {
   std::uint64_t term = 0;
@@ -21,11 +21,4 @@ struct SnapshotStatus {
   std::optional<LastEntry> last_entry{};  // of the Raft log, if the source is a data directory
 };
 
-// The result of `hashkv`.
-struct KeysHash {
-  std::uint32_t hash = 0;
-  std::int64_t revision = 0;
-  std::int64_t compacted = 0;  // revision; -1 = never
-};
-
-}  // namespace quorate::ctl::v3
+}  // namespace quorate::ctl::offline

@@ -11,12 +11,13 @@ import json
 import os
 import shlex
 import shutil
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
 from release.failures import Outcome, by_page, compare_runs, outcome_of
 from release.findings import Findings
 from release.pages import with_later_steps
+from release.previous import REWORDED
 from release.subject import Subject, run_logged
 from release.trees import CTL, SERVER, WAL_DUMP, CannotRun, Tree
 
@@ -47,6 +48,19 @@ def _tests_of(rig: Tree) -> dict[str, Path]:
             and not any(suite.endswith(":on-demand") for suite in test["suite"])}
 
 
+def reword(tests: Path, rewordings: Mapping[str, str]) -> None:
+    """Replaces texts in the Python files as they were released, so each call undoes the last."""
+    for path in tests.rglob("*.py"):
+        kept = path.with_suffix(".released")
+        text = released = (kept if kept.exists() else path).read_text(encoding="utf-8")
+        for old, new in rewordings.items():
+            text = text.replace(old, new)
+        if text != released and not kept.exists():
+            shutil.copy(path, kept)
+        if kept.exists():
+            path.write_text(text, encoding="utf-8")
+
+
 def _run(rig: Tree, tree: Tree, log_name: str, *arguments: str) -> dict[str, Outcome]:
     programs = tree.programs(*PROGRAMS)
     results = rig.built / "meson-logs/testlog.json"
@@ -56,6 +70,7 @@ def _run(rig: Tree, tree: Tree, log_name: str, *arguments: str) -> dict[str, Out
         for target, program in zip(PROGRAMS, programs):
             (rig.built / target).unlink(missing_ok=True)
             shutil.copy(program, rig.built / target)
+        reword(rig.source / "tests", {} if tree.source == rig.source else REWORDED)
         results.unlink(missing_ok=True)
         done = run_logged(log_name, "meson", "test", "-C", rig.built, "--no-rebuild",
                           "--print-errorlogs", f"--timeout-multiplier={TIMEOUT_MULTIPLIER}",

@@ -13,10 +13,22 @@ from release.flags import commands_in, flags_in
 from release.instructions import compare_counts
 from release.literals import literals_in, literals_of
 from release.metrics import metrics_in
+from release.old_tests import reword
 from release.pages import with_later_steps
 from release.trees import ROOT
 from release.under_load import compare_rows
 from support.page import Page
+
+
+class Rewording(unittest.TestCase):
+    def test_an_old_test_expects_the_words_of_the_programs_that_it_gets(self):
+        tests = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        test = tests / "a_test.py"
+        test.write_text("expect('bad')")
+        for rewordings, text in (({"bad": "too bad"}, "too bad"), ({"bad": "too bad"}, "too bad"),
+                                 ({}, "bad")):
+            reword(tests, rewordings)
+            self.assertEqual(test.read_text(), f"expect('{text}')")
 
 
 class Judging(unittest.TestCase):

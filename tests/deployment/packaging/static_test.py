@@ -183,6 +183,7 @@ class TarFile(InRoot):
         self.assertCountEqual(libraries.read_text().splitlines(), versions)
         for name in names:
             self.assertIn("opyright", (self.root / "licenses" / name).read_text())
+        self.assertIn("The etcd Authors", (self.root / "licenses/credits.md").read_text())
 
 
 class Image(unittest.TestCase):

@@ -471,7 +471,7 @@ class Operator:
         client = self.client("quorate-members", "plain")
         before, pods = client.check("quorate", 3), self.kubelet.pods()
         with client.keeping_the_quorum():
-            self.run(Manual(self.args.source, "docs/upgrade.md").block("kubectl label pod"))
+            self.run(Manual(self.args.source, "docs/upgrade-earlier.md").block("kubectl label pod"))
             self.run(f"kubectl apply -f {manifest}\n{await_pods}")
         expect(client.check("quorate", 3) == before, "the new manifest has replaced a member")
         expect(not set(pods.values()) & set(self.kubelet.pods().values()), "an old pod is left")

@@ -18,6 +18,7 @@ REWORDED = {
     "found all needed peers": "all initial members have registered",
     "failed to activate endpoint": "the endpoint is still unreachable",
     "should not resolve to the gateway listen addr": "is this gateway's own address",
+    "The members are first.": "or one of: first",
     "missing unit": "with the unit",
     "must be >0 (set to 0ms)": "must be at least 1 (set to 0)",
     'wrong target version format, expected "X.Y", got': "--target-version cannot be",

@@ -61,7 +61,7 @@ class OneMember(ClusterCase):
         self.assertEqual(self.on_terminal(self.at, "get", "app/a"), "app/a\nv\n")
         self.assertNotIn("\x1b", self.on_terminal(self.at, "get", "\x1b[2J/"))
         self.assertIn("-w table", self.on_terminal(self.at, "endpoint", "status"))
-        self.assertIn("The members are first.", self.on_terminal(self.at, "member", "remove", "x"))
+        self.assertIn("or one of: first", self.on_terminal(self.at, "member", "remove", "x"))
         for words in (["get", "app/"], ["endpoint", "status"]):
             self.ctl(self.at, *words)
             self.assertEqual(self.stderr, "")

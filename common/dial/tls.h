@@ -33,8 +33,8 @@ struct TlsSettings {
 // Shared by the connections of a channel, which keep it alive.
 using TlsContext = std::shared_ptr<boost::asio::ssl::context>;
 
-// Reads the files. Errors are worded as etcd's client words them:
-// "KeyFile and CertFile must both be present[key: K, cert: C]", "open F: no such file or directory"
+// Reads the files. A certificate and its key need each other. The error names the file:
+// "open F: no such file or directory"
 Result<TlsContext> make_tls_context(const TlsSettings& settings);
 
 // A TLS context for a long-running program, whose certificate files may be replaced.

@@ -14,8 +14,8 @@ namespace quorate {
 
 // "1h2m3.5s", "100ms", "822.813µs", "0s": time.Duration.String.
 [[nodiscard]] std::string go_duration(std::chrono::nanoseconds duration);
-// Parses such durations, with any mix of units ("1.5h30m"): time.ParseDuration, with its error
-// texts (time: missing unit in duration "5").
+// Parses such durations, with any mix of units ("1.5h30m"): what time.ParseDuration accepts. The
+// error says what to write, and does not quote the text.
 Result<std::chrono::nanoseconds> parse_go_duration(std::string_view text);
 
 // In double quotes, with backslash escapes for what cannot be printed: %q.

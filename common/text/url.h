@@ -1,5 +1,5 @@
 // Addresses to listen on and to advertise: http, https, unix and unixs, checked as etcd checks
-// them, with the texts of Go's net/url.
+// them. url_advice.h has the errors for the common mistakes.
 #pragma once
 
 #include <compare>

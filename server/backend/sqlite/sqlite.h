@@ -1,4 +1,4 @@
-// Classes that own SQLite's handles. Only this folder includes sqlite3.h.
+// Classes that own SQLite's handles.
 #pragma once
 
 #include <atomic>

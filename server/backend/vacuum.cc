@@ -256,7 +256,8 @@ Vacuum::Next Vacuum::install_copy() {
 }
 
 void Vacuum::note_compaction(const mvcc::RowSet& rows) {
-  if (!copy_ || trigger_ == Trigger::request || !copy_->is_spoiled_by(rows)) return;
+  if (!copy_ || !copy_->is_spoiled_by(rows)) return;
+  log_.info("gave up rewriting the backend, because a compaction deletes much of the copy");
   copy_.reset();
   end_repack();
 }

@@ -53,8 +53,8 @@ class Vacuum {
 
   // Call for each transaction of batches.
   void note_write(std::size_t bytes) { written_bytes_ += bytes; }
-  // Call before a compaction deletes these rows. An automatic copy that has many of them is given
-  // up: it would slow the compaction down, and then free little.
+  // Call before a compaction deletes these rows. A copy that has many of them is given up: it
+  // would slow the compaction down, and then free little. A request goes on without its repack.
   void note_compaction(const mvcc::RowSet& rows);
   // Call for the rows that a compaction has deleted.
   void note_drop(std::span<const RowNumber> rows);

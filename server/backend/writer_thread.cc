@@ -573,7 +573,7 @@ void WriterThread::vacuum_step() {
   };
   if (is_closing_) return;
   // A compaction goes first. It frees its space sooner, and the copy would take rows that it drops.
-  if (compactions_ > 0 && vacuum_.is_copying() && !defragment_begun_) {
+  if (compactions_ > 0 && vacuum_.is_copying()) {
     vacuum_state_ = VacuumState::waiting;
     return;
   }

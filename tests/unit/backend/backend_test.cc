@@ -191,6 +191,13 @@ TEST_CASE("a repack gives way to a compaction") {
   SUBCASE("it ends if the copy has many of them") {
     CHECK_FALSE(compact(1, 12'000));
   }
+  SUBCASE("so does a requested one, and the request succeeds") {
+    std::optional<Status> defragmented;
+    f.file.defragment([&](Status status) { defragmented = std::move(status); });
+    CHECK_FALSE(compact(1, 12'000));
+    f.wait_for([&] { return defragmented.has_value(); });
+    CHECK(defragmented->has_value());
+  }
 }
 
 TEST_CASE("a trickle of writes becomes durable, and each transaction is reported then") {

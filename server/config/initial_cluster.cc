@@ -39,7 +39,10 @@ Status check_first_start(const Config& config, const membership::ResolveUrl& res
   const auto cluster = membership::parse_initial_cluster(config.cluster.initial_cluster);
   if (!cluster) {
     std::string why = cluster.error().message;
-    if (why.ends_with(kUrlLacksScheme)) why += ". Each member has the form NAME=URL";
+    if (why.ends_with(kUrlLacksScheme)) {
+      if (why.starts_with(R"("")")) why = "a member has no URL";
+      why += ". Each member has the form NAME=URL";
+    }
     return bad_cluster("--initial-cluster: " + why);
   }
   return joins ? check_existing_cluster(config, *cluster)

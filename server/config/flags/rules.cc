@@ -123,6 +123,8 @@ std::vector<Rule> conflict_rules(const Config& c) {
       {std::ranges::any_of(d.endpoints, [](const auto& each) { return trimmed(each).empty(); }),
        "--discovery-endpoints has an empty item: remove the extra comma"},
       {d.fallback == "proxy", "this server has no v2 proxy: write --discovery-fallback=exit"},
+      {c.raft.heartbeat_interval > std::chrono::seconds{10},
+       "--heartbeat-interval must be at most 10000, a fifth of the longest election timeout"},
       {c.raft.election_timeout < 5 * c.raft.heartbeat_interval,
        fmt::format("--election-timeout must span five heartbeats: raise it from {} to {}, or lower "
                    "--heartbeat-interval",

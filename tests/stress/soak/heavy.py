@@ -77,6 +77,7 @@ class HeavyRounds(Rounds):
             self._inject(next(kinds, ""))
             self._calm()
         self._load.stop()
+        self._round_begun = time.monotonic()
         await_recovery(self.deployment)
         check_same_data(self.deployment)
         self._backups.verify_hash_of_archive()

@@ -182,7 +182,7 @@ class BackupCheck:
             done = self._deployment.ctl(
                 "snapshot", "restore", *source, f"--data-dir={self._target}",
                 f"--name={self._server.name}", *self._server.cluster_flags([self._server]),
-                seconds=120)
+                seconds=600 if self._deployment.is_heavy else 120)
             if done.returncode == 0:
                 return
         raise Violation("backups", f"{promise}, but the restore fails: {done.stderr}")

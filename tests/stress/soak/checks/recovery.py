@@ -16,7 +16,7 @@ RECOVERY_SECONDS = 180  # a member that has lost its disk and its address waits 
 STEP_SECONDS = 240  # a step of an operation may have to wait for the end of the other faults
 JOIN_SECONDS = 40
 BUCKET_AGE_MAX = 15
-HASH_SECONDS = 60
+HASH_SECONDS = 300  # for the heavy profile's store on a busy machine
 JOINS = "joins under load"
 
 

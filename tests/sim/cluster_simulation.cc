@@ -228,7 +228,11 @@ void ClusterSimulation::demand(Member& leader) {
   if (!member.is_serving()) return;
   member.replica().quota().set_disk_space(kPlenty);
   has_promoted_all_ = promotions_->has_promoted_all(member);
-  if (!clients_.is_served()) clients_.demand(member);
+  // A member on a full disk holds proposals for seconds, and each event would add one.
+  if (!clients_.is_served() && world().scheduler.now() >= next_demand_) {
+    next_demand_ = world().scheduler.now() + kTick;
+    clients_.demand(member);
+  }
   for (const auto& watcher : watchers_) {
     if (!watcher->is_watching()) watcher->watch(member);
     watcher->set_stalled(false);

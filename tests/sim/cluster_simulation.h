@@ -67,6 +67,7 @@ class ClusterSimulation final : public Simulation, public Observer {
   std::shared_ptr<PromotionChecker> promotions_ = std::make_shared<PromotionChecker>(
       world().scheduler, [this] { count("automatic promotions"); });
   std::map<MemberId, int> learner_ticks_;  // for how long each has waited for its promotion
+  Time next_demand_{};
   bool has_promoted_all_ = false;
   // The hash of the buckets at each applied index. It must be the same on all members.
   std::map<Index, std::size_t> buckets_;

@@ -463,8 +463,9 @@ void WriterThread::check_slices(std::chrono::nanoseconds time_max) {
   do {
     checked = writer().rows().check_slice(has_space ? RowSums::Fills::yes : RowSums::Fills::no);
     filled_rows_ += checked.filled;
-  } while (!checked.is_last && Clock::now() < deadline &&
-           !writer().wants_checkpoint_between_slices());
+    // Only its own writes end the check early. Under load a checkpoint is nearly always wanted.
+    if (checked.filled > 0 && writer().wants_checkpoint_between_slices()) break;
+  } while (!checked.is_last && Clock::now() < deadline);
   if (!checked.is_last) return;
   if (checked.has_replaced_sum) {
     // The rows do not tell a stale sum from a loss (manifest.cc), but the file's structure may.

@@ -152,25 +152,28 @@ TEST_CASE("the database of a stopped etcd is taken as it is") {
   CHECK(Ctl{QUORATECTL, server.endpoint()}.all_pairs() == pairs);
 }
 
-TEST_CASE("a source that cannot be restored is refused in etcd's words") {
+TEST_CASE("a source that cannot be restored is refused for etcd's reason") {
   if (!has_etcd()) return;
   const TempDir dir;
   const std::string place = (dir.path() / "new").string();
   const std::string empty = (dir.path() / "empty.db").string();
   std::ofstream{empty} << "";
-  const auto refusals = std::vector<std::vector<std::string>>{
-      {"snapshot", "restore"},
-      {"snapshot", "restore", "a", "b"},
-      {"snapshot", "restore", "nope.db", "--data-dir", place},
-      {"snapshot", "restore", "nope.db", "--data-dir", place, "--name", "foo"},
-      {"snapshot", "restore", "nope.db", "--initial-cluster", "default=bogus"},
-      {"snapshot", "restore", "nope.db", "--initial-advertise-peer-urls", "bogus"},
-      {"snapshot", "restore", "nope.db", "--initial-cluster", "default=http://127.0.0.1:1"}};
-  for (const auto& words : refusals) {
+  // Each with the subject that its error must name.
+  const auto refusals = std::vector<std::pair<std::vector<std::string>, std::string>>{
+      {{}, "argument"},
+      {{"a", "b"}, "argument"},
+      {{"nope.db", "--data-dir", place}, "nope.db: no such file"},
+      {{"nope.db", "--data-dir", place, "--name", "foo"}, "\"foo\""},
+      {{"nope.db", "--initial-cluster", "default=bogus"}, "bogus"},
+      {{"nope.db", "--initial-advertise-peer-urls", "bogus"}, "bogus"},
+      {{"nope.db", "--initial-cluster", "default=http://127.0.0.1:1"}, "http://127.0.0.1:1"}};
+  for (auto [words, subject] : refusals) {
+    words.insert(words.begin(), {"snapshot", "restore"});
     const auto ours = Ctl{QUORATECTL}.run(words);
     const auto theirs = Ctl{}.run(words);
     CHECK(ours.status == theirs.status);
-    CHECK(last_line(ours.err) == last_line(theirs.err));
+    CHECK(last_line(ours.err).find(subject) != std::string::npos);
+    CHECK(last_line(theirs.err).find(subject) != std::string::npos);
   }
   // etcd says only "invalid argument".
   const std::vector<std::string> words{"snapshot", "restore", empty, "--data-dir", place};

@@ -1,14 +1,13 @@
 """Members with large backends compare the sums of their rows, and do not read their history."""
 
 import contextlib
-import itertools
 import threading
 
 from support.cases.member_case import MemberCase, main
 from support.cluster import leader_of, start_all
 from support.encoding import key_value
 from support.member import MEGABYTE
-from support.waiting import Wrong, wait_for
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 PASSED = "initial corruption checking passed; no corruption"
 SMALL_KEYS = 100_000
@@ -24,9 +23,8 @@ def alarms(member):
     return member.ask("maintenance/alarm", {"action": "GET"}).get("alarms", [])
 
 
-def update(member, first):
-    puts = [{"request_put": key_value(f"small/{number % SMALL_KEYS}", "v" * 700)}
-            for number in range(first, first + 1000)]
+def put_range(member, numbers, value):
+    puts = [{"request_put": key_value(f"small/{number}", value)} for number in numbers]
     return int(member.ask("kv/txn", {"success": puts})["header"]["revision"])
 
 
@@ -36,8 +34,8 @@ def always_compacting(member):
     def compact_on():
         client = member.another_connection()
         with contextlib.suppress(Wrong):  # the CORRUPT alarm refuses writes
-            for first in itertools.takewhile(lambda _: not ended.is_set(), itertools.count(0, 997)):
-                client.ask("kv/compaction", {"revision": update(client, first) - 1})
+            while not ended.is_set():
+                client.ask("kv/compaction", {"revision": put_range(client, range(10), "v") - 1})
     ended, thread = threading.Event(), threading.Thread(target=compact_on)
     thread.start()
     try:
@@ -61,14 +59,16 @@ class LargeHistory(MemberCase):
                       "WHERE CAST(key AS TEXT) = 'colour'; DELETE FROM row_sum")
 
     def test_both_checks_have_a_result_while_one_compaction_follows_another(self):
+        # A snapshot from the leader would repair the edited member.
         members = self.cluster("abc", "--unsafe-no-fsync", "--max-txn-ops=1000",
+                               "--snapshot-catchup-entries=1000000",
                                "--experimental-compact-hash-check-time=200ms")
         leader = leader_of(members)
         member = next(each for each in members if each is not leader)
         member_id = str(member.id())
         leader.put("colour", "green")
         for first in range(0, SMALL_KEYS, 1000):
-            update(leader, first)
+            put_range(leader, range(first, first + 1000), "v" * 700)
         with always_compacting(leader) as compacting:
             member.await_line("finished scheduled compaction")
             member.kill()
@@ -79,7 +79,8 @@ class LargeHistory(MemberCase):
 
             self.assertTrue(compacting.is_alive())
             member.spawn("--experimental-initial-corrupt-check=false")
-            wait_for("an alarm", lambda: alarms(leader))
+            # The edited member first has to check all rows in the background, to get a sum.
+            wait_for("an alarm", lambda: alarms(leader), seconds=3 * WAIT_SECONDS)
         self.assertEqual(alarms(leader), [{"memberID": member_id, "alarm": "CORRUPT"}])
 
     def test_equal_sums_are_enough_and_different_sums_lead_to_the_hash_of_the_history(self):

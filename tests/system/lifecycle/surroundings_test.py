@@ -99,7 +99,10 @@ class Resources(unittest.TestCase):
         def use_one_cpu():
             os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
 
-        with Server("--client-memory-bytes=12345678", preexec_fn=use_one_cpu) as server:
+        class OnRealCpus(Server):
+            cpus = None
+
+        with OnRealCpus("--client-memory-bytes=12345678", preexec_fn=use_one_cpu) as server:
             line = server.line("memory budgets and threads")
             self.assertEqual([line[name] for name in ("usable-cpus", "reader-threads")], [1, 2])
             self.assertEqual(line["client-memory-bytes"], 12345678)

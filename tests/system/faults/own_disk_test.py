@@ -4,6 +4,7 @@
 import contextlib
 import os
 import subprocess
+from pathlib import Path
 
 from support.cases.small_disk import (SmallDiskCase, await_reserve, fill, give_space_back, main,
                                       takes_puts)
@@ -31,6 +32,12 @@ def overwrite(member, megabytes, compact_every=5):
 
 def revision_of(member):
     return int(member.status()["header"]["revision"])
+
+
+def has_preallocated_segment(member):
+    """The WAL prepares its next segment once the current one is half full."""
+    return any(path.stat().st_size > 15 * MEGABYTE
+               for path in Path(member.directory, "member", "wal").glob("spare-*"))
 
 
 def snapshots_with_keys(member):
@@ -85,6 +92,8 @@ class BacklogOnTmpfs(SmallDiskCase):
         await_reserve(member)
         with member.open_shell(sql) as shell:
             revision = overwrite(member, 50)
+            while not has_preallocated_segment(member):
+                revision = overwrite(member, 5)
             member.kill()
             shell.kill()
         can_shrink = self.file_system == "tmpfs"

@@ -72,6 +72,20 @@ Result<std::string> read_host(std::string_view host) {
   return url_unescape(host, PlusSign::kept);
 }
 
+// The cause of a bad `item`, if it is a slip in writing the list. The API's errors lack this
+// advice.
+Error with_list_advice(Error error, std::string_view item, std::string_view list) {
+  if (item.empty() && list.find(',') != kNowhere) {
+    return bad_url(go_quoted(list) + " has an empty item; remove the extra comma");
+  }
+  if (item.find('$') != kNowhere) {
+    error.message += "; nothing expands a variable here, so write its value";
+  } else if (item.find("://", item.find(' ')) != kNowhere) {
+    error.message += "; separate the URLs with commas";
+  }
+  return error;
+}
+
 }  // namespace
 
 // Member IDs are hashes of text_, so no release may spell it differently.
@@ -126,7 +140,7 @@ Result<std::vector<Url>> parse_urls(std::string_view comma_separated) {
   std::vector<Url> urls;
   for (const std::string& item : split_commas(comma_separated)) {
     auto url = Url::parse(trimmed(item));
-    if (!url) return url.error();
+    if (!url) return with_list_advice(url.error(), trimmed(item), comma_separated);
     urls.push_back(std::move(*url));
   }
   std::sort(urls.begin(), urls.end());

@@ -78,7 +78,12 @@ TEST_CASE("lists are trimmed and sorted, and lose duplicates on request") {
         std::vector<std::string>{"http://b:1", "http://b:1", "https://a:1"});
   CHECK(url_texts(parse_unique_urls(list).value()) ==
         std::vector<std::string>{"http://b:1", "https://a:1"});
-  CHECK(error_of("http://a:1,").ends_with(kUrlLacksScheme));
+}
+
+TEST_CASE("the error for a list names the slip") {
+  CHECK(error_of("http://a:1,") == "\"http://a:1,\" has an empty item; remove the extra comma");
+  CHECK(error_of("http://a:1 http://b:1").ends_with("; separate the URLs with commas"));
+  CHECK(error_of("http://${IP}:2379").ends_with("a variable here, so write its value"));
 }
 
 TEST_CASE("host and port are taken apart as Go does") {

@@ -11,7 +11,7 @@ from stress.soak.checks.recovery import await_recovery, check_same_data
 from stress.soak.clients.client import Client
 from stress.soak.clients.connections import Connection, Gateway, Grpc, leads
 from stress.soak.clients.registers import LargeRegisterClient
-from stress.soak.clients.watchers import PlainWatcher
+from stress.soak.clients.watchers import PlainWatcher, Watcher
 from stress.soak.deployment import Deployment
 from stress.soak.heavy_load import HeavyLoad
 from stress.soak.machine import Machine
@@ -77,6 +77,8 @@ class HeavyRounds(Rounds):
             self._inject(next(kinds, ""))
             self._calm()
         self._load.stop()
+        for client in self._clients:  # the last checks need the CPUs, and the watchers' history
+            client.is_stopped = not isinstance(client, Watcher)
         self._round_begun = time.monotonic()
         await_recovery(self.deployment)
         check_same_data(self.deployment)

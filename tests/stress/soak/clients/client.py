@@ -36,6 +36,7 @@ class Client:
         self.name = f"{type(self).__name__} over {kind.__name__}"
         self.successes = 0
         self.last_failure = ""
+        self.is_stopped = False
         self._backoff_seconds = 0.0
         self._kind, self._deployment = kind, deployment
         self._connection: Connection | None = None
@@ -44,6 +45,8 @@ class Client:
         raise NotImplementedError
 
     def step(self, rate: float) -> None:
+        if self.is_stopped:
+            return time.sleep(1)
         before = self.successes
         try:
             if self._connection is None:

@@ -11,6 +11,8 @@ setup_options=(--optimization=2 -Ddebug=false -Dquick_build=true)
 # Lets checkouts in different folders share the compiler cache. ccache's depend mode would save a
 # preprocessor run, but end that: Meson's unity files name their sources by absolute paths.
 export CCACHE_BASEDIR=$root
+# Sanitized objects have debug information, and would otherwise be cached for one folder only.
+export CCACHE_NOHASHDIR=true
 # ccache's manual demands these for precompiled headers.
 export CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
 

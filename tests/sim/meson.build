@@ -43,7 +43,7 @@ sim_dep = declare_dependency(
 
 sim_test = executable(
   'sim_test', 'sim_main.cc', 'joining/join_process.cc', 'joining/join_simulation.cc',
-  dependencies : [sim_dep, bootstrap_rules_dep],
+  dependencies : [sim_dep, bootstrap_rules_dep, jemalloc_dep],
 )
 # A sanitized or emulated program is up to a hundred times slower.
 sim_is_slow = is_sanitized or meson.is_cross_build()
@@ -117,15 +117,16 @@ foreach start : ['voters', 'learner', 'founding', 'plain']
 endforeach
 
 # An operator who makes mistakes with two clusters, against the decision of the start.
+mistakes_sim_test = executable(
+  'mistakes_sim_test', 'mistakes/checks.cc', 'mistakes/host.cc', 'mistakes/mistakes_main.cc',
+  'mistakes/operator.cc', 'mistakes/raft.cc', 'mistakes/replication.cc',
+  include_directories : root_inc,
+  cpp_args : warm_args,
+  dependencies : [bootstrap_rules_dep, raft_dep],
+)
 test(
   'sim_mistakes',
-  executable(
-    'mistakes_sim_test', 'mistakes/checks.cc', 'mistakes/host.cc', 'mistakes/mistakes_main.cc',
-    'mistakes/operator.cc', 'mistakes/raft.cc', 'mistakes/replication.cc',
-    include_directories : root_inc,
-    cpp_args : warm_args,
-    dependencies : [bootstrap_rules_dep, raft_dep],
-  ),
+  mistakes_sim_test,
   args : sim_is_slow ? ['--seeds', '10'] : [],
   suite : 'quick',
   timeout : 120,
@@ -133,14 +134,15 @@ test(
 )
 
 # The uploaders of a cluster, against a bucket that fails, fills up, lags and loses objects.
+uploads_sim_test = executable(
+  'uploads_sim_test', 'uploads/bucket.cc', 'uploads/checks.cc', 'uploads/host.cc',
+  'uploads/scenarios.cc', 'uploads/uploads_main.cc', 'uploads/world.cc', 'scheduler.cc',
+  include_directories : root_inc,
+  dependencies : backup_dep,
+)
 test(
   'sim_uploads',
-  executable(
-    'uploads_sim_test', 'uploads/bucket.cc', 'uploads/checks.cc', 'uploads/host.cc',
-    'uploads/scenarios.cc', 'uploads/uploads_main.cc', 'uploads/world.cc', 'scheduler.cc',
-    include_directories : root_inc,
-    dependencies : backup_dep,
-  ),
+  uploads_sim_test,
   args : sim_is_slow ? ['--seeds', '5'] : [],
   suite : 'quick',
   timeout : 120,
@@ -157,13 +159,14 @@ test(
 )
 
 # The founding of clusters. It needs neither Raft nor a store, so it is a small program of its own.
+founding_sim_test = executable(
+  'founding_sim_test', 'founding/founding_main.cc', 'founding/host.cc', 'founding/world.cc',
+  include_directories : root_inc,
+  dependencies : bootstrap_rules_dep,
+)
 test(
   'sim_founding',
-  executable(
-    'founding_sim_test', 'founding/founding_main.cc', 'founding/host.cc', 'founding/world.cc',
-    include_directories : root_inc,
-    dependencies : bootstrap_rules_dep,
-  ),
+  founding_sim_test,
   args : sim_is_slow ? ['--seeds', '100'] : [],
   suite : 'quick',
   timeout : 120,

@@ -12,7 +12,9 @@ test(
   'manual',
   python,
   args : page_args,
-  depends : [kill_test, sim_test, watch_test],  # named on these pages
+  depends : [  # named on these pages
+    founding_sim_test, kill_test, mistakes_sim_test, sim_test, uploads_sim_test, watch_test,
+  ],
   timeout : 300,
   suite : ['slow', 'release'],
   kwargs : schedule.get('manual', {}),

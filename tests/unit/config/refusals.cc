@@ -50,7 +50,7 @@ Refusals syntax() {
             "strconv.ParseUint: parsing \"4294967296\": value out of range"),
       value("max-concurrent-streams", "x", "strconv.ParseUint: parsing \"x\": invalid syntax"),
       value("listen-client-urls", "localhost", "\"localhost\" does not begin with http://"),
-      value("listen-peer-urls", "http://a:1,", "\"\" does not begin with http://"),
+      value("listen-peer-urls", "http://a:1,", "\"http://a:1,\" has an empty item"),
       value("cors", "http://x", "\"http://x\" must name a host and a port"),
       value("cors", "", "\"\" does not begin with http://"),
       value("initial-cluster-state", "x", "invalid value"),

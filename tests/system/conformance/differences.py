@@ -293,6 +293,15 @@ GRPC = [
         "a timeout is digits and a unit",
         when_quorate={"end": "reset PROTOCOL_ERROR"},
     ),
+    *cases(
+        "grpc_protocol/grpc-timeout ",
+        ["'0S'", "'0n'"],
+        "*",
+        "etcd sometimes responds before it notices that the deadline has passed",
+        when_etcd={"grpc-status": "0"},
+        when_quorate={"grpc-status": "4"},
+        always=False,
+    ),
     Accepted(
         "grpc_protocol/frame: bytes behind the message",
         "*",

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/text/go_text.h"
+#include "common/text/port_range.h"
 
 namespace quorate::dial {
 namespace {
@@ -17,6 +18,9 @@ Error lookup_error(const std::string& host, int reason) {
 }
 
 Result<Addresses> ask_system(const std::string& host, const std::string& port, int flags) {
+  if (is_port_too_large(port)) {
+    return Error{Code::unavailable, std::string{kPortIsTooLarge}, ConnectFailure::lookup};
+  }
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = flags;

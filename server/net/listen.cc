@@ -9,6 +9,8 @@
 #include <boost/asio/ip/v6_only.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
 
+#include "common/text/port_range.h"
+
 namespace quorate::net {
 namespace asio = boost::asio;
 using asio::ip::tcp;
@@ -16,17 +18,18 @@ using boost::system::error_code;
 
 namespace {
 
-[[noreturn]] void refuse(const Address& address, const error_code& error) {
+[[noreturn]] void refuse(const Address& address, const std::string& why) {
   const std::string where =
       address.is_unix ? "unix " + address.host : "tcp " + address.host + ":" + address.port;
-  throw std::runtime_error{"listen " + where + ": " + error.message()};
+  throw std::runtime_error{"listen " + where + ": " + why};
 }
 
 tcp::endpoint resolve(const Address& address, Acceptor& acceptor) {
+  if (is_port_too_large(address.port)) refuse(address, std::string{kPortIsTooLarge});
   error_code error;
   tcp::resolver resolver{acceptor.get_executor()};
   const auto found = resolver.resolve(address.host, address.port, tcp::resolver::passive, error);
-  if (error) refuse(address, error);
+  if (error) refuse(address, error.message());
   // "localhost" may be both; etcd listens on 127.0.0.1 then.
   for (const auto& entry : found) {
     if (entry.endpoint().address().is_v4()) return entry.endpoint();
@@ -77,13 +80,13 @@ std::uint16_t listen_on(const Address& address, Acceptor& acceptor) {
   if (address.is_unix) {
     ::unlink(address.host.c_str());  // left over from a process that was killed
     const asio::local::stream_protocol::endpoint endpoint{address.host};
-    if (const error_code error = bind(endpoint, acceptor)) refuse(address, error);
+    if (const error_code error = bind(endpoint, acceptor)) refuse(address, error.message());
     return 0;
   }
   const tcp::endpoint endpoint = resolve(address, acceptor);
   const error_code error = endpoint.address().is_unspecified() ? bind_any(endpoint, acceptor)
                                                                : bind_tcp(endpoint, acceptor);
-  if (error) refuse(address, error);
+  if (error) refuse(address, error.message());
   error_code ignored;
   return tcp_form(acceptor.local_endpoint(ignored)).port();
 }

@@ -170,6 +170,13 @@ TEST_CASE("the server refuses a port that is in use, for clients or for peers") 
   CHECK_FALSE(fs::exists(dir.path() / "mine"));
 }
 
+TEST_CASE("the server refuses to listen on a port above 65535") {
+  const TempDir dir;
+  Flags flags{dir.path() / "mine"};
+  flags.port += 65536;
+  check_says(refusal(flags), "the port is above 65535");
+}
+
 TEST_CASE("the server refuses a data directory that is a file, or below one") {
   const TempDir dir;
   const fs::path file = dir.path() / "file";

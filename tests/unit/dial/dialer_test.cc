@@ -130,3 +130,10 @@ TEST_CASE("a name resolves to the system's addresses, and an address resolves to
   CHECK(parse_address("::1", "2379")->front().family() == AF_INET6);
   CHECK(!parse_address("localhost", "2379").has_value());
 }
+
+TEST_CASE("a port above 65535 does not wrap around") {
+  CHECK(parse_address("127.0.0.1", "65535").has_value());
+  for (const char* port : {"65536", "67915", "99999999999999999999"}) {
+    CHECK(parse_address("127.0.0.1", port).error().message.starts_with("the port is above 65535"));
+  }
+}

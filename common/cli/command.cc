@@ -115,8 +115,7 @@ Command::Command(About about, Syntax syntax)
     const auto value = parse_go_bool(text);
     wants_help_ = value && *value;
     if (value) return {};
-    if (syntax_ == Syntax::flag) return Error{Code::invalid_argument, "parse error"};
-    return strconv_error("ParseBool", text, value.error());
+    return Error{Code::invalid_argument, "write true or false"};
   };
   add_flag({.name = "help,h", .group = "", .set = set_help});
 }
@@ -200,11 +199,6 @@ Result<ParsedWords> Command::parse(const Words& words) {
     parsed.positionals.push_back(unmark(word).value);
   }
   return parsed;
-}
-
-Error strconv_error(std::string_view function, std::string_view text, const Error& why) {
-  return {Code::invalid_argument,
-          fmt::format("strconv.{}: parsing {}: {}", function, go_quoted(text), why.message)};
 }
 
 std::size_t edit_distance(std::string_view a, std::string_view b) {

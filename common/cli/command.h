@@ -86,10 +86,6 @@ class Command {
   std::vector<std::unique_ptr<Command>> owned_;
 };
 
-// As Go words it: `strconv.ParseInt: parsing "x": invalid syntax`.
-[[nodiscard]] Error strconv_error(std::string_view function, std::string_view text,
-                                  const Error& why);
-
 // The Levenshtein distance, by which a misspelled name finds the right one.
 [[nodiscard]] std::size_t edit_distance(std::string_view a, std::string_view b);
 

@@ -142,7 +142,7 @@ Result<LogLevel> parse_log_level(std::string_view text) {
                                LogLevel::panic, LogLevel::fatal}) {
     if (lower == log_level_name(level)) return level;
   }
-  return Error{Code::invalid_argument, "unrecognized level: " + go_quoted(text)};
+  return Error{Code::invalid_argument, "write debug, info, warn, error, panic or fatal"};
 }
 
 }  // namespace quorate

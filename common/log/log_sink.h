@@ -57,7 +57,7 @@ class OutputSink final : public LogSink {
 // Makes an OutputSink and opens it.
 Result<std::shared_ptr<LogSink>> make_log_sink(const LogSinkOptions& options, const Clock& clock);
 
-// "debug" to "fatal" in any case, "" is info. Error: unrecognized level: "x".
+// "debug" to "fatal" in any case, "" is info. The error lists the levels.
 Result<LogLevel> parse_log_level(std::string_view text);
 
 }  // namespace quorate

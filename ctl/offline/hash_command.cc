@@ -132,7 +132,7 @@ class HashKv final : public Command {
   }
 
   [[nodiscard]] std::string check_args(const std::vector<std::string>& args) const override {
-    return args.size() == 1 ? "" : fmt::format("accepts 1 arg(s), received {}", args.size());
+    return args.size() == 1 ? "" : wrong_args().text;
   }
 
   Outcome<> run(Invocation& invocation, const std::vector<std::string>& args) override {

@@ -20,21 +20,22 @@ std::string shown(std::chrono::nanoseconds value) {
   return go_duration(value);
 }
 
-// Returns a flag that parses its value into `target`. Its errors begin with `function`, the name
-// of Go's parser, unless that name is empty. It refuses an integer that Go would read as octal.
+// Returns a flag that parses its value into `target`. Its errors give `advice`, unless that is
+// empty because the parser gives its own. It refuses an integer that Go would read as octal.
 template <class T, class Parse>
-Flag bound(const char* name, const char* type, std::string help, T& target,
-           std::string_view function, Parse parse) {
+Flag bound(const char* name, const char* type, std::string help, T& target, std::string_view advice,
+           Parse parse) {
   Flag flag{.name = name, .type = type, .help = std::move(help)};
   flag.text = [&target] { return shown(target); };
   if (target != T{})
     flag.default_text = flag.type == "string" ? go_quoted(flag.text()) : flag.text();
-  flag.set = [&target, function, parse](std::string_view text) -> Status {
+  flag.set = [&target, advice, parse](std::string_view text) -> Status {
     constexpr bool kIsInteger = std::is_integral_v<T> && !std::is_same_v<T, bool>;
     if (const Status plain = check_not_octal(text); kIsInteger && !plain) return plain;
     const Result<T> value = parse(text);
     if (!value) {
-      return function.empty() ? value.error() : cli::strconv_error(function, text, value.error());
+      if (advice.empty()) return value.error();
+      return Error{Code::invalid_argument, fmt::format("{}; {}", value.error().message, advice)};
     }
     target = *value;
     return {};
@@ -53,11 +54,7 @@ Result<std::vector<std::string>> split_list(std::string_view text) {
     } else if (text[i] == '"' && fields.back().empty()) {
       const auto end = text.find('"', i + 1);
       if (end == std::string_view::npos) {
-        return Error{
-            Code::invalid_argument,
-            fmt::format(
-                "parse error on line 1, column {}: extraneous or missing \" in quoted-field",
-                text.size() + 1)};
+        return Error{Code::invalid_argument, "a quote is not closed; add the second one"};
       }
       fields.back() = text.substr(i + 1, end - i - 1);
       i = end;
@@ -71,7 +68,7 @@ Result<std::vector<std::string>> split_list(std::string_view text) {
 }  // namespace
 
 void FlagSet::add(const char* name, bool& target, std::string help) {
-  command_.add_flag(bound(name, "", std::move(help), target, "ParseBool", parse_go_bool));
+  command_.add_flag(bound(name, "", std::move(help), target, "write true or false", parse_go_bool));
 }
 
 void FlagSet::add(const char* name, std::string& target, std::string help) {
@@ -80,12 +77,14 @@ void FlagSet::add(const char* name, std::string& target, std::string help) {
 }
 
 void FlagSet::add(const char* name, std::int64_t& target, std::string help) {
-  command_.add_flag(bound(name, "int", std::move(help), target, "ParseInt", parse_go_int));
+  command_.add_flag(
+      bound(name, "int", std::move(help), target, "write a whole number", parse_go_int));
 }
 
 void FlagSet::add(const char* name, std::uint64_t& target, std::string help) {
   const auto number = [](std::string_view text) { return parse_go_uint(text); };
-  command_.add_flag(bound(name, "uint", std::move(help), target, "ParseUint", number));
+  command_.add_flag(
+      bound(name, "uint", std::move(help), target, "write a whole number, 0 or more", number));
 }
 
 void FlagSet::add(const char* name, std::chrono::nanoseconds& target, std::string help) {

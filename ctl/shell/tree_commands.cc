@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "common/text/go_text.h"
 #include "ctl/shell/completion.h"
 #include "ctl/shell/help.h"
 #include "ctl/shell/invocation.h"
@@ -31,11 +30,10 @@ class Completion final : public Command {
              .group = Group::utility}} {}
 
   [[nodiscard]] std::string check_args(const std::vector<std::string>& args) const override {
-    if (args.size() != 1) return fmt::format("accepts 1 arg(s), received {}", args.size());
     for (const char* shell : {"bash", "zsh", "fish", "powershell"}) {
-      if (args[0] == shell) return {};
+      if (args.size() == 1 && args[0] == shell) return {};
     }
-    return fmt::format("invalid argument {} for {}", go_quoted(args[0]), go_quoted(path()));
+    return "name one shell: bash, zsh, fish or powershell";
   }
 
   Outcome<> run(Invocation& invocation, const std::vector<std::string>& args) override {

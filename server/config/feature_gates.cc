@@ -77,15 +77,10 @@ Status FeatureGates::set(std::string_view list) {
     if (item.empty()) continue;
     const auto equals = item.find('=');
     const std::string name{trimmed(item.substr(0, equals))};
-    if (equals == std::string::npos) {
-      return Error{Code::invalid_argument, fmt::format("write {0}=true or {0}=false", name)};
-    }
-    const std::string value{trimmed(item.substr(equals + 1))};
+    const std::string value{trimmed(equals == std::string::npos ? "" : item.substr(equals + 1))};
     const auto is_on = parse_go_bool(value);
     if (!is_on) {
-      return Error{Code::invalid_argument,
-                   fmt::format("invalid value of {}={}, err: strconv.ParseBool: parsing {}: {}",
-                               name, value, go_quoted(value), is_on.error().message)};
+      return Error{Code::invalid_argument, fmt::format("write {0}=true or {0}=false", name)};
     }
     if (const Status done = changed.set_one(name, *is_on); !done) return done.error();
   }

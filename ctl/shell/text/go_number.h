@@ -1,4 +1,4 @@
-// Parses numbers in arguments, with Go's error texts.
+// Parses numbers in arguments.
 #pragma once
 
 #include <cstdint>
@@ -8,9 +8,7 @@
 
 namespace quorate::ctl {
 
-// strconv.ParseInt(text, base, 64): a sign is allowed, a prefix like 0x is not. Errors:
-//   strconv.ParseInt: parsing "abc": invalid syntax
-//   strconv.ParseInt: parsing "99999999999999999999": value out of range
+// A sign is allowed, and a prefix like 0x is not.
 Result<std::int64_t> parse_int(std::string_view text, int base);
 Result<std::uint64_t> parse_uint(std::string_view text, int base);  // no sign
 

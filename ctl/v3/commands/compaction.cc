@@ -24,7 +24,9 @@ class Compaction final : public ClientCommand {
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (args.size() != 1) return wrong_args();
     const auto revision = parse_int(args[0], 10);
-    if (!revision) return Failure{kExitError, revision.error().message};
+    if (!revision) {
+      return Failure{kExitError, revision.error().message + "; write a revision, such as 1234"};
+    }
     pb::CompactionRequest request;
     request.set_revision(*revision);
     request.set_physical(is_physical_);

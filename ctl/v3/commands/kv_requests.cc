@@ -111,12 +111,15 @@ Outcome<> set_order(pb::RangeRequest& request, const GetFlags& flags) {
                                                    {"VERSION", pb::RangeRequest::VERSION}}};
   const std::string order = upper(flags.order);
   if (!order.empty() && order != "ASCEND" && order != "DESCEND") {
-    return bad_feature("bad sort order " + flags.order);
+    return bad_feature("--order cannot be " + go_quoted(flags.order) + "; write ASCEND or DESCEND");
   }
   const std::string name = upper(flags.sort_by);
   const auto found = std::find_if(kTargets.begin(), kTargets.end(),
                                   [&](const Target& target) { return target.name == name; });
-  if (found == kTargets.end()) return bad_feature("bad sort target " + flags.sort_by);
+  if (found == kTargets.end()) {
+    return bad_feature("--sort-by cannot be " + go_quoted(flags.sort_by) +
+                       "; write KEY, VALUE, VERSION, CREATE or MODIFY");
+  }
   request.set_sort_target(found->target);
   if (order == "DESCEND") request.set_sort_order(pb::RangeRequest::DESCEND);
   // Results come in ascending key order anyway. Without a sort order, the server need not sort.

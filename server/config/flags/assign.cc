@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "common/cli/command.h"
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 #include "common/text/typed_time.h"
@@ -68,10 +67,7 @@ struct Assign {
   }
   Status operator()(std::uint32_t* to) const {
     const auto value = parse_go_uint(without_exponent(text), UINT32_MAX);
-    if (!value) {
-      return bad(cli::strconv_error("ParseUint", text, value.error()).message,
-                 "a whole number from 0 to 4294967295");
-    }
+    if (!value) return bad(value.error().message, "a whole number from 0 to 4294967295");
     *to = static_cast<std::uint32_t>(*value);
     return {};
   }

@@ -51,7 +51,7 @@ cli::Flag gateway_insecure_flag(bool& to) {
       .default_text = "false",
       .set = [&to](std::string_view text) -> Status {
         const auto value = parse_go_bool(text);
-        if (!value) return cli::strconv_error("ParseBool", text, value.error());
+        if (!value) return Error{Code::invalid_argument, "write true or false"};
         to = *value;
         return {};
       }};

@@ -63,8 +63,10 @@ void check_logging(LogConfig& log) {
   if (log.enable_rotation) log.rotation = parse_rotation(log.rotation_json);
   const auto level = parse_log_level(log.level_name);
   if (!level) {
-    ConfigError error{kExitSyntax, level.error().message};
-    error.err = level.error().message + "\n";
+    const std::string text =
+        "--log-level cannot be " + go_quoted(log.level_name) + "; " + level.error().message;
+    ConfigError error{kExitSyntax, text};
+    error.err = text + "\n";
     throw error;
   }
   log.level = log.debug ? LogLevel::debug : *level;

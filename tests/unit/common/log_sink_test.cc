@@ -160,5 +160,5 @@ TEST_CASE("levels are read in any case") {
   CHECK(parse_log_level("WARN").value() == LogLevel::warn);
   CHECK(parse_log_level("").value() == LogLevel::info);
   CHECK(parse_log_level("dpanic").value() == LogLevel::panic);
-  CHECK(parse_log_level("loud").error().message == "unrecognized level: \"loud\"");
+  CHECK(parse_log_level("loud").error().message.starts_with("write debug, info, warn"));
 }

@@ -38,7 +38,6 @@ TEST_CASE("a bad list changes nothing") {
   CHECK_FALSE(gates.enabled(Feature::priority_request));
   CHECK(gates.set("PriorityRequest").error().message ==
         "write PriorityRequest=true or PriorityRequest=false");
-  CHECK(
-      gates.set("PriorityRequest=x").error().message ==
-      "invalid value of PriorityRequest=x, err: strconv.ParseBool: parsing \"x\": invalid syntax");
+  CHECK(gates.set("PriorityRequest=x").error().message ==
+        "write PriorityRequest=true or PriorityRequest=false");
 }

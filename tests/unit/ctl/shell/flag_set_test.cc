@@ -131,23 +131,21 @@ TEST_CASE("errors are worded as etcdctl's") {
   CHECK(error({"--rev"}) == "flag needs an argument: --rev");
   CHECK(error({"-w"}) == "flag needs an argument: 'w' in -w");
   CHECK(error({"--rev", "abc"}) ==
-        "invalid argument \"abc\" for \"--rev\" flag: strconv.ParseInt: parsing \"abc\": "
-        "invalid syntax");
+        "invalid argument \"abc\" for \"--rev\" flag: invalid syntax; write a whole number");
   CHECK(error({"--rev=99999999999999999999"}) ==
-        "invalid argument \"99999999999999999999\" for \"--rev\" flag: strconv.ParseInt: parsing "
-        "\"99999999999999999999\": value out of range");
+        "invalid argument \"99999999999999999999\" for \"--rev\" flag: value out of range; write a "
+        "whole number");
   CHECK(error({"--max-txn-ops=-1"}) ==
-        "invalid argument \"-1\" for \"--max-txn-ops\" flag: strconv.ParseUint: parsing \"-1\": "
-        "invalid syntax");
+        "invalid argument \"-1\" for \"--max-txn-ops\" flag: invalid syntax; write a whole number, "
+        "0 or more");
   CHECK(error({"--timeout", "5"}) ==
         "invalid argument \"5\" for \"--timeout\" flag: write a number with the unit ms, s, m or "
         "h, such as 90s or 1h30m");
   CHECK(error({"--prefix=x"}) ==
-        "invalid argument \"x\" for \"--prefix\" flag: strconv.ParseBool: parsing \"x\": "
-        "invalid syntax");
-  CHECK(error({"-i=x"}) ==
-        "invalid argument \"x\" for \"-i, --interactive\" flag: strconv.ParseBool: parsing \"x\": "
-        "invalid syntax");
+        "invalid argument \"x\" for \"--prefix\" flag: invalid syntax; write true or false");
+  CHECK(
+      error({"-i=x"}) ==
+      "invalid argument \"x\" for \"-i, --interactive\" flag: invalid syntax; write true or false");
 }
 
 TEST_CASE("help shows letters, types and defaults, aligned and sorted") {

@@ -27,7 +27,7 @@ TEST_CASE("sizes are given in powers of 1000") {
   CHECK(size_text(~std::uint64_t{0}) == "18 EB");
 }
 
-TEST_CASE("numbers in arguments have no prefix, and Go's error texts") {
+TEST_CASE("numbers in arguments have no prefix") {
   CHECK(parse_int("7af9a2051f158e82", 16).value() == 0x7af9a2051f158e82);
   CHECK(parse_int("-1", 16).value() == -1);
   CHECK(parse_int("+5", 10).value() == 5);
@@ -35,14 +35,12 @@ TEST_CASE("numbers in arguments have no prefix, and Go's error texts") {
   const auto error = [](const char* text, int base) {
     return parse_int(text, base).error().message;
   };
-  CHECK(error("zz", 16) == "strconv.ParseInt: parsing \"zz\": invalid syntax");
-  CHECK(error("", 10) == "strconv.ParseInt: parsing \"\": invalid syntax");
-  CHECK(error("0x1", 16) == "strconv.ParseInt: parsing \"0x1\": invalid syntax");
-  CHECK(error("+-1", 10) == "strconv.ParseInt: parsing \"+-1\": invalid syntax");
-  CHECK(error("fffffffffffffffff", 16) ==
-        "strconv.ParseInt: parsing \"fffffffffffffffff\": value out of range");
-  CHECK(parse_uint("-1", 16).error().message ==
-        "strconv.ParseUint: parsing \"-1\": invalid syntax");
+  CHECK(error("zz", 16) == "\"zz\" is not a whole number");
+  CHECK(error("", 10) == "\"\" is not a whole number");
+  CHECK(error("0x1", 16) == "\"0x1\" is not a whole number");
+  CHECK(error("+-1", 10) == "\"+-1\" is not a whole number");
+  CHECK(error("fffffffffffffffff", 16) == "\"fffffffffffffffff\" is too large");
+  CHECK(parse_uint("-1", 16).error().message == "\"-1\" is not a whole number");
 }
 
 TEST_CASE("Go's string literals are unquoted") {

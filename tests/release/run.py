@@ -26,7 +26,7 @@ PARTS: dict[str, tuple[Callable[[Subject], Findings], str]] = {
     "examples": (old_tests.check_examples, "the previous manual's examples"),
     "upgrade": (under_load.check_upgrade, "a rolling upgrade and a rollback, in the soak test"),
     "tests": (old_tests.check_tests, "the previous release's command line and process tests"),
-    "sanitized": (sanitized.check_backups, "today's tests of --from-file and restores, under ASan"),
+    "sanitized": (sanitized.check_memory, "today's simulations, clusters and restores, under ASan"),
     "threads": (sanitized.check_threads, "today's tests of the server's threads, under TSan"),
     "bench": (under_load.check_bench, "the benchmark's chief rows, side by side"),
     "overload": (under_load.check_overload, "the overload test, side by side"),

@@ -4,6 +4,15 @@ from release.findings import Findings
 from release.subject import Subject, run_logged
 from release.trees import ROOT, CannotRun
 
+SIMULATIONS = ("replica", "sim_1", "sim_2", "sim_3", "sim_4", "sim_sqlite")
+CLUSTERS = ("cluster", "cluster_v2", "archive", "history", "one_down", "rolling_restart",
+            "without_quorum", "peer_tls", "stop")
+# quoratectl's readers of backups pass on views into mapped files. These tests take the quoratectl
+# of their own build, whatever the option tested_ctl says.
+BACKUPS = ("ctl_backup_past", "ctl_saved_files", "restoring")
+# The connection threads, the backend's checkpoints and the uploader.
+THREADS = ("net", "direct_reads", "checkpoints", "bucket_uploads")
+
 
 def run_tests(part: str, sanitizer: str, *tests: str) -> Findings:
     done = run_logged(part, ROOT / "scripts/test", f"--sanitize={sanitizer}", *tests)
@@ -12,12 +21,9 @@ def run_tests(part: str, sanitizer: str, *tests: str) -> Findings:
     return Findings(done.last_line())
 
 
-def check_backups(_: Subject) -> Findings:
-    """quoratectl's readers of backups pass on views into mapped files. These tests take the
-    quoratectl of their own build, whatever the option tested_ctl says."""
-    return run_tests("sanitized", "quick", "ctl_backup_past", "ctl_saved_files", "restoring")
+def check_memory(_: Subject) -> Findings:
+    return run_tests("sanitized", "quick", *SIMULATIONS, *CLUSTERS, *BACKUPS)
 
 
 def check_threads(_: Subject) -> Findings:
-    """Covers the connection threads, the backend's checkpoints and the uploader."""
-    return run_tests("threads", "thread", "net", "direct_reads", "checkpoints", "bucket_uploads")
+    return run_tests("threads", "thread", *THREADS)

@@ -101,7 +101,10 @@ ACCEPTED: dict[tuple[str, str], str] = {
         "v2_cluster/DELETE /v2/members [Content-Type: application/json]",
         "v2_cluster/DELETE /v2/members/ [Content-Type: application/json]",
         "v2_recorded/DELETE /v2/members",
+        "lock/GET /v3/lock/lock",
     )},
+    ("tests", "ui_serving Serving.test_every_file_is_served_as_it_is_under_a_strict_policy"):
+        "it compares the console's scripts with the previous release's sources",
     ("tests", "ui_login Login.test_a_user_sees_only_its_own_changes_roles_and_leases"):
         "the test ended a login by setting the same password",
     ("tests", "ui_login Login.test_an_edit_outlasts_the_end_of_the_token"):

@@ -4,6 +4,7 @@ once and logs that in a few lines. The other clients notice nothing."""
 import os
 import resource
 import socket
+import subprocess
 import sys
 import tempfile
 
@@ -53,7 +54,13 @@ def expect(condition, what):
         sys.exit(f"failed: {what}")
 
 
+def open_connections(server):
+    return subprocess.check_output(["ss", "-Htn", "state", "established", "state", "close-wait",
+                                    f"sport = :{server.port}"]).count(b"\n")
+
+
 def check_many_connections(server):
+    before = open_connections(server)
     clients = come(server, CLIENTS)
     served = [client for client in clients if is_served(client)]
     expect(30 <= len(served) <= DESCRIPTORS - 150, f"{len(served)} clients are served")
@@ -65,6 +72,8 @@ def check_many_connections(server):
            f"status says: {said}")
     for client in clients:
         client.close()
+    # A descriptor that is freed later would let a client in during the next check.
+    wait_for("the server closes them too", lambda: open_connections(server) <= before)
 
 
 def check_no_descriptor(server):

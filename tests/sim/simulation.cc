@@ -134,8 +134,7 @@ void Simulation::start(MemberId id) {
 void Simulation::tick(MemberId id) {
   after(Time{world_.rng.between(kTick.count() * 9 / 10, kTick.count() * 11 / 10)}, [this, id] {
     Place& place = places_.at(id);
-    const bool is_paused = place.paused_until > world_.scheduler.now();
-    if (place.member->is_up() && !is_paused) place.member->tick();
+    if (place.member->is_up() && !is_paused(id)) place.member->tick();
     tick(id);
   });
 }
@@ -170,8 +169,7 @@ void Simulation::act_as_client() {
 Member* Simulation::any_up() {
   const MemberId id = random_member();
   Member* member = places_.at(id).member.get();
-  const bool is_paused = places_.at(id).paused_until > world_.scheduler.now();
-  return member->is_up() && !is_paused ? member : nullptr;
+  return member->is_up() && !is_paused(id) ? member : nullptr;
 }
 
 MemberId Simulation::random_member() {

@@ -75,6 +75,9 @@ class Simulation : private Host {
     world_.scheduler.after(delay, std::move(action));
   }
   [[nodiscard]] Member* any_up();  // a random member; null if that one is down or paused
+  [[nodiscard]] bool is_paused(MemberId id) const {
+    return places_.at(id).paused_until > world_.scheduler.now();
+  }
   [[nodiscard]] MemberId random_member();
   [[nodiscard]] Member* leader();  // of the newest term; null = none
   [[nodiscard]] bool is_healing() const { return is_healing_; }

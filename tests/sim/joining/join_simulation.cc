@@ -267,7 +267,7 @@ void JoinSimulation::watch_health() {
     if (!members_.at(id)->is_up() || !std::ranges::all_of(members_, is_reached)) {
       health.well_since = now;
     }
-    if (health.well_since + kLongWell <= now) health.long_well_until = now;
+    if (health.well_since + kLongWell <= now && !is_paused(id)) health.long_well_until = now;
   }
   after(kTick, [this] { watch_health(); });
 }

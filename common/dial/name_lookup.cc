@@ -19,7 +19,7 @@ Error lookup_error(const std::string& host, int reason) {
 
 Result<Addresses> ask_system(const std::string& host, const std::string& port, int flags) {
   if (is_port_too_large(port)) {
-    return Error{Code::unavailable, std::string{kPortIsTooLarge}, ConnectFailure::lookup};
+    return Error{Code::unavailable, std::string{kPortIsTooLarge}, ConnectFailure::unreachable};
   }
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;

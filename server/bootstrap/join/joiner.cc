@@ -209,10 +209,7 @@ Step Joiner::await_earlier() {
 // two. Only the leader says that a member is unreachable.
 Step Joiner::judge_namesake(const Member& old) {
   const membership::Contact* const contact = contact_with(old.id);
-  // The messages of a machine that was wiped may have been under way for a moment.
-  const bool is_heard = contact != nullptr && contact->is_heard &&
-                        asked_at_ - contact->silent > begun_at_ + machine_.silence_here();
-  if (is_heard || std::ranges::count(probe_.running, old.id, &Running::member) > 0) {
+  if (is_heard_again(contact) || std::ranges::count(probe_.running, old.id, &Running::member) > 0) {
     return refuse_name(old);
   }
   const std::string has_name = "member " + described(old) + " has this machine's name";
@@ -238,6 +235,18 @@ Step Joiner::judge_namesake(const Member& old) {
                 std::to_string(seconds) + " s" + if_gone);
   }
   return hindrance_after_removal(old).value_or(remove(old.id, has_name + ", and is unreachable"));
+}
+
+// The messages of a machine that was wiped may have been under way for a moment. And a leader
+// counts no silence while it is paused, so its first report afterwards dates a message too late.
+// Only a member that the leader hears once more after such a report is known to run.
+bool Joiner::is_heard_again(const membership::Contact* contact) {
+  const auto moment = machine_.silence_here();
+  if (contact == nullptr || !contact->is_heard || contact->silent >= moment) return false;
+  const Clock::Steady heard_at = asked_at_ - contact->silent;
+  if (heard_at <= begun_at_ + moment) return false;
+  if (!namesake_reported_at_) namesake_reported_at_ = clock_.now();
+  return heard_at > *namesake_reported_at_ + machine_.election_timeout;
 }
 
 // A learner that waits for its promotion is no hindrance. It may be waiting for this very removal.

@@ -88,6 +88,7 @@ class Joiner {
   [[nodiscard]] Step add();
   [[nodiscard]] Step await_earlier();
   [[nodiscard]] Step judge_namesake(const Member& old);
+  [[nodiscard]] bool is_heard_again(const membership::Contact* contact);
   [[nodiscard]] std::optional<Step> hindrance_after_removal(const Member& old) const;
   [[nodiscard]] Step refuse_name(const Member& other);
   [[nodiscard]] Step judge_unstarted(const Member& own);
@@ -109,6 +110,8 @@ class Joiner {
   bootstrap::Decision choice_;
   bootstrap::Probe probe_;   // the newest, with the members of the chosen cluster
   Result<MemberList> list_;  // the newest
+  // When the leader first reported that it still hears the member of this machine's name.
+  std::optional<Clock::Steady> namesake_reported_at_;
 
   MemberId own_;  // the learner that this joiner has added
   Clock::Steady added_at_{};

@@ -110,6 +110,8 @@ TEST_CASE("a joiner is refused if its namesake runs") {
   REQUIRE(scene.after_silence(0s) == Kind::ask);
   SUBCASE("the leader still hears it") {
     scene.clock.advance(6s);
+    REQUIRE(scene.after_silence(0s) == Kind::ask);
+    scene.clock.advance(2s);
   }
   SUBCASE("only the joiner hears it") {
     scene.leader.contacts[kOld].silent = 1h;
@@ -118,6 +120,16 @@ TEST_CASE("a joiner is refused if its namesake runs") {
   const Step step = scene.round();
   CHECK(step.kind == Kind::refuse);
   CHECK(step.member == kOld);
+}
+
+TEST_CASE("a joiner does not take the pause of a leader for a sign of its namesake") {
+  Scene scene{machine_at("10.0.0.2")};
+  scene.clock.advance(20s);  // the leader counts no ticks meanwhile
+  for (auto silent = 0s; silent < 5s; ++silent) {
+    CHECK(scene.after_silence(silent) == Kind::ask);
+    scene.clock.advance(1s);
+  }
+  CHECK(scene.after_silence(5s) == Kind::remove);
 }
 
 TEST_CASE("a joiner never removes a namesake elsewhere that an earlier start has found running") {

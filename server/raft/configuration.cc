@@ -13,9 +13,13 @@ bool is_joint(const ConfState& conf) {
 Status check_conf(const ConfState& conf) {
   const auto invalid = [](const char* what) { return Error{Code::failed_precondition, what}; };
   if (is_joint(conf)) return invalid("an unfinished joint change, which Quorate does not support");
-  if (conf != sorted(conf)) return invalid("members that are not sorted");
-  const std::vector<MemberId> members = all_members(conf);
-  if (std::ranges::adjacent_find(members) != members.end()) return invalid("a repeated member");
+  for (const auto* ids : {&conf.voters, &conf.learners}) {
+    if (!std::ranges::is_sorted(*ids)) return invalid("members that are not sorted");
+    if (std::ranges::adjacent_find(*ids) != ids->end()) return invalid("a repeated member");
+  }
+  for (const MemberId learner : conf.learners) {
+    if (is_voter(conf, learner)) return invalid("a repeated member");
+  }
   if (is_member(conf, MemberId{})) return invalid("a member without id");
   return {};
 }

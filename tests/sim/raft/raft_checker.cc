@@ -33,7 +33,7 @@ void RaftChecker::started(const Member& member) {
 void RaftChecker::stepped(const Member& member, const raft::Actions& actions) {
   if (actions.persist) writes(member, *actions.persist);
   for (const raft::Message& message : actions.send) sends(member, message);
-  exchange_conf(watched_.at(member.id()), *member.node());  // one step: only the new conf counts
+  note_conf(watched_.at(member.id()), *member.node());  // one step: only the new conf counts
   stepped(member);
 }
 
@@ -44,14 +44,14 @@ void RaftChecker::stepped(const Member& member) {
   const bool was_leader = std::exchange(watched.role, node.role()) == raft::Role::leader;
   if (node.role() == raft::Role::leader && !was_leader) check_leader(node);
   const Index before = std::exchange(watched.commit, node.commit_index());
-  const raft::ConfState conf_before = exchange_conf(watched, node);
-  if (node.commit_index() > before) check_commit(node, before, conf_before);
+  if (node.commit_index() > before) check_commit(node, before, watched.conf);
+  note_conf(watched, node);
 }
 
-// Records the node's configuration and returns the previous one.
-raft::ConfState RaftChecker::exchange_conf(Watched& watched, const raft::Node& node) {
-  if (watched.conf != node.conf_state()) watched.conf_at = node.commit_index();
-  return std::exchange(watched.conf, node.conf_state());
+void RaftChecker::note_conf(Watched& watched, const raft::Node& node) {
+  if (watched.conf == node.conf_state()) return;
+  watched.conf_at = node.commit_index();
+  watched.conf = node.conf_state();
 }
 
 // Raft §5.3, log matching: an index and a term name one entry, and all that precedes it.

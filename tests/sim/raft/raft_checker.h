@@ -66,7 +66,7 @@ class RaftChecker {
     Index conf_at;  // the commit index when `conf` took effect
   };
 
-  static raft::ConfState exchange_conf(Watched& watched, const raft::Node& node);
+  static void note_conf(Watched& watched, const raft::Node& node);
   void check_leader(const raft::Node& node);
   void check_commit(const raft::Node& node, Index before, const raft::ConfState& conf_before);
   void check_replicas(const raft::Node& node, const raft::ConfState& conf_before);

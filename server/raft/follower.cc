@@ -28,7 +28,7 @@ bool Follower::tick(Core& core) {
   }
   // A random timeout would disturb the round that replaces a silent leader.
   if (failover_ && failover_->is_round_open() && core.has_passed(silence_)) {
-    timeout_ = timeout_.next();
+    postpone_timeout();
     return false;
   }
   return core.has_passed(timeout_);

@@ -26,6 +26,7 @@ class Follower {
 
   // Returns true once the random election timeout has passed.
   [[nodiscard]] bool tick(Core& core);
+  void postpone_timeout() { timeout_ = timeout_.next(); }  // by one tick
   // An append, a heartbeat or a snapshot of the current term.
   void on_leader_message(Core& core, const Message& message);
   void on_read_index_response(Core& core, const Message& response);

@@ -62,7 +62,10 @@ struct Proposal {
 
 // ---- Events
 
-struct Tick {};  // one unit of time has passed
+struct Tick {  // one unit of time has passed
+  // If false, a follower still gives up a silent leader and votes for others, but seeks no votes.
+  bool may_campaign = true;
+};
 struct Received {
   Message message;
 };

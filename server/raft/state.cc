@@ -135,13 +135,14 @@ void Node::State::stand(Cause cause) {
 
 // ---- Events
 
-void Node::State::on(const Tick&) {
+void Node::State::on(const Tick& event) {
   core.now = core.now.next();
   if (auto* const leader = as<Leader>()) {
     if (!leader->tick(core)) become_follower();
   } else if (auto* const follower = as<Follower>()) {
+    if (!event.may_campaign) return follower->postpone_timeout();
     if (follower->tick(core) && !follower->mandate(core)) on(Campaign{});
-  } else if (as<Candidate>()->has_timed_out(core)) {
+  } else if (event.may_campaign && as<Candidate>()->has_timed_out(core)) {
     on(Campaign{});
   }
 }

@@ -47,7 +47,7 @@ struct Node::State {
   SoftState told;  // as of the last Actions::soft_state
 
  private:
-  void on(const Tick&);
+  void on(const Tick& event);
   void on(const Received& event);
   void on(const Proposed& event);
   void on(const ReadAsked& event);

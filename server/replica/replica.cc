@@ -119,7 +119,7 @@ void Replica::tick() {
   ticks_.pass_one();
   flusher_.track_followers();
   start_guard_.tick();
-  if (!start_guard_.must_wait()) consensus_.step(raft::Tick{});
+  consensus_.step(raft::Tick{.may_campaign = !start_guard_.must_wait()});
   consensus_.log_lag();
   proposer_.tick();
   members_.tick();

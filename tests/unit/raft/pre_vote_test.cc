@@ -140,6 +140,18 @@ TEST_CASE("vote requests are ignored while a leader is heard (thesis §4.2.3)") 
   }
 }
 
+TEST_CASE("a member that may not campaign still helps to replace a silent leader") {
+  Cluster cluster = with(true, true);
+  cluster.elect(n1);
+  cluster.isolate(n1);
+  for (int i = 0; i < 100; ++i) cluster.step(n2, Tick{.may_campaign = false});
+  CHECK(cluster.network().empty());
+  cluster.tick(n2, 9);  // its own timeout has waited
+  CHECK(cluster.network().empty());
+  cluster.elect(n3);
+  CHECK(cluster.node(n2).leader() == n3);
+}
+
 TEST_CASE("a leader ignores vote requests until it finds its quorum gone") {
   Cluster cluster = with(false, true);
   cluster.elect(n1);

@@ -77,7 +77,10 @@ def insert(caller, count):
 class SizeCompactionTest(AccessCase):
     def test_ten_quotas_of_updates_pass_through_the_kill_of_the_leader(self):
         backups = self.path("backups")
-        members = self.cluster("abc", *BY_SIZE, f"--backup-dir={backups}", "--backup-continuous")
+        # A put waits for its member's disk, which other tests share. This gives it 25 s.
+        patient = "--election-timeout=10000"
+        members = self.cluster("abc", *BY_SIZE, f"--backup-dir={backups}", "--backup-continuous",
+                               patient)
         leader = leader_of(members)
         followers = [member for member in members if member is not leader]
         started = int(leader.status()["raftIndex"])  # an archive may begin with a gap

@@ -177,7 +177,7 @@ void Replica::receive(raft::Message message) {
   if (message.type == raft::MessageType::propose) {
     return proposer_.take_forwarded(std::move(message));
   }
-  consensus_.receive(std::move(message));
+  if (!start_guard_.ignores(message)) consensus_.receive(std::move(message));
 }
 
 void Replica::gone(MemberId peer) {

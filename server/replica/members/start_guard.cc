@@ -36,24 +36,40 @@ void StartGuard::ask(MemberId voter) {
     if (is_own_leader && position.last < own.commit) {
       return core_.lifecycle.halt(message_about(raft::LogConflict::foreign_entries));
     }
-    if (!position.has_first_entry && core_.consensus.node().is_founding()) found_data(voter);
+    if (position.has_first_entry) {
+      holders_.erase(voter);
+    } else if (core_.consensus.node().is_founding()) {
+      found_data(voter);
+    }
     if (!position.is_serving) return;
     serves_until_tick_[voter] = core_.ticks.now() + core_.config.raft.election_ticks;
   });
 }
 
 void StartGuard::found_data(MemberId holder) {
-  if (data_until_tick_ == 0) {
+  if (holders_.empty()) {
     core_.log.info("another member holds data; this empty member waits for a copy",
                    {{"remote-peer-id", to_hex(holder)}});
   }
-  data_until_tick_ = core_.ticks.deadline();
+  holders_.insert(holder);
+}
+
+bool StartGuard::awaits_copy() const {
+  return !holders_.empty() && core_.consensus.node().is_founding();
 }
 
 bool StartGuard::must_wait() const {
   const raft::Node& node = core_.consensus.node();
   if (node.role() == raft::Role::leader || core_.lifecycle.is_serving()) return false;
-  return (node.is_founding() && core_.ticks.now() < data_until_tick_) || does_majority_serve();
+  return awaits_copy() || does_majority_serve();
+}
+
+// A restored member that has never led has only entries of term 1, as an empty one has.
+bool StartGuard::ignores(const raft::Message& message) const {
+  const bool asks_for_vote =
+      message.type == raft::MessageType::vote || message.type == raft::MessageType::pre_vote;
+  return asks_for_vote && awaits_copy() && message.log_term <= Term{1} &&
+         !holders_.contains(message.from);
 }
 
 bool StartGuard::does_majority_serve() const {

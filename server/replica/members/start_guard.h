@@ -4,8 +4,10 @@
 //
 // - It is an empty initial member, and another holds data. Example: member 1 was restored, and
 //   members 2 and 3 start empty. They could elect one of themselves and serve an empty store.
+//   So it gives no vote to an empty member either. A holder that falls silent still counts.
 // - A majority serves without it. Example: members 1 and 2 were restored and serve, and member 3
 //   starts with its old data. It has the longest log, and would replay it over the restored data.
+//   A true member may be needed as the next leader, so this case ends soon after that majority.
 #pragma once
 
 #include <map>
@@ -23,17 +25,20 @@ class StartGuard {
 
   void tick();
   [[nodiscard]] bool must_wait() const;
+  // True for a request for a vote that this member must not give.
+  [[nodiscard]] bool ignores(const raft::Message& message) const;
 
  private:
   void ask(MemberId voter);
   void found_data(MemberId holder);
+  [[nodiscard]] bool awaits_copy() const;
   [[nodiscard]] bool does_majority_serve() const;
 
   Core core_;
   PeerPort& peers_;
-  std::set<MemberId> asked_;           // the voters that have yet to respond
-  std::uint64_t data_until_tick_ = 0;  // another initial member counts as holding data until then
-  std::map<MemberId, std::uint64_t> serves_until_tick_;  // likewise
+  std::set<MemberId> asked_;    // the voters that have yet to respond
+  std::set<MemberId> holders_;  // of data, by their last response
+  std::map<MemberId, std::uint64_t> serves_until_tick_;  // a voter counts as serving until then
 };
 
 }  // namespace quorate::replica

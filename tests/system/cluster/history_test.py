@@ -5,7 +5,8 @@ import shutil
 from support.cases.member_case import MemberCase, main, stop
 from support.cluster import leader_of, start_all
 from support.cluster_member import await_same_hash, check_everywhere
-from support.ctl import ctl_output, endpoints
+from support.ctl import ctl_output, endpoints, run_ctl
+from support.ports import free_port
 
 DIFFERS = "found data inconsistency with peers"
 
@@ -55,6 +56,28 @@ class HistoryTest(MemberCase):
         members[1].spawn("--heartbeat-interval=1")
         members[1].await_line("another member holds data; this empty member waits for a copy")
         self.assertNotIn("ready to serve client requests", members[1].log())
+
+    def test_an_empty_member_that_awaits_its_copy_elects_no_other_empty_one(self):
+        restored, waiting, unaware = members = self.initial_members()
+        self.restore(self.snapshot("green"), restored, members)
+        restored.spawn()
+        restored.await_line("serving peer traffic")
+        # Nobody can dial this member, so it gets no copy. It still votes.
+        waiting.spawn(f"--listen-peer-urls=http://127.0.0.1:{free_port()}")
+        waiting.await_line("another member holds data")
+        restored.kill()
+        unaware.spawn()
+        unaware.await_line("serving peer traffic")
+        put = run_ctl(endpoints(unaware), "--command-timeout=10s", "put", "colour", "none")
+        self.assertNotEqual(put.returncode, 0)
+        self.assertNotIn("became leader", unaware.log() + waiting.log())
+        for member in (unaware, waiting):
+            member.kill()
+        restored.spawn()
+        restored.await_line("serving peer traffic", times=2)
+        start_all([waiting, unaware])
+        restored.await_ready()
+        check_everywhere(members, {"colour": "green"})
 
     def test_an_empty_initial_member_that_comes_late_gets_a_copy(self):
         members = self.initial_members()

@@ -136,7 +136,9 @@ bool World::may_stay_split(const std::vector<Host*>& leading) const {
 // The network has been healthy for a while.
 void World::check_calm() {
   for (const int team : {0, 1}) {
-    const std::vector<Host*> leading = leaders(team);
+    std::vector<Host*> leading = leaders(team);
+    // Members of an older release exit when they reach a forced member, but may vote before that.
+    std::erase_if(leading, [&](const Host* each) { return spare_voters(*each) < 0; });
     insist(leading.size() <= 1 || may_stay_split(leading),
            "two groups of " + token_of(team) + " take writes");
   }

@@ -68,7 +68,7 @@ class Follower {
   MemberId leader_;
   std::uint32_t timeout_ticks_;
   Deadline timeout_;  // the random election timeout
-  Deadline silence_;  // the shortest one; no member gives up on its leader earlier
+  Deadline silence_;  // the shortest one; only PeerGone makes a member give up earlier
   std::optional<Failover> failover_;
   std::optional<Ballot> poll_;
   std::optional<Refused> refused_;

@@ -63,7 +63,7 @@ struct Proposal {
 // ---- Events
 
 struct Tick {  // one unit of time has passed
-  // If false, a follower still gives up a silent leader and votes for others, but seeks no votes.
+  // If false, this member seeks no votes. Its loyalty to a silent leader still ends in time.
   bool may_campaign = true;
 };
 struct Received {

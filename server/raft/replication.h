@@ -12,8 +12,8 @@
 //    +-- a refusal moves the probe back
 //
 // The on_*() functions only record facts. At the end of the step, due() decides from these facts
-// what the follower gets. Nothing is repeated without a prompt, which comes with the heartbeats, so
-// no disagreement with a follower can become a busy loop.
+// what the follower gets. A probe is repeated only after a prompt, which comes with the heartbeats,
+// so no disagreement with a follower can become a busy loop.
 #pragma once
 
 #include <cstddef>

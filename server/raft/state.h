@@ -10,8 +10,8 @@
 //    | +---- no majority responds; the transfer after its own removal has failed -----+
 //    +------ a newer term, in any role
 //
-// A step has two halves. handle() passes the event to the role, which records it. finish() then
-// changes the role if the votes allow that, lets a leader send, and hands out the core's work.
+// A step has two halves. handle() follows a newer term or a timeout, and passes the event to the
+// role. finish() counts the votes, lets a leader send, and hands out the core's work.
 #pragma once
 
 #include <variant>

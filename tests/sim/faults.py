@@ -73,7 +73,10 @@ FAULTS = [
           " && !response.reject) ++grants_;", ") ++grants_;"),
     Fault("election: a pre-vote counts as a vote",
           "server/raft/state.cc",
-          "if (!is_pre_vote && as<Candidate>())", "if (as<Candidate>())"),
+          "if (!is_current || as<Leader>()) return;",
+          "if (as<Candidate>() && response.term == core.term) {\n"
+          "    return as<Candidate>()->on_response(response);\n  }\n"
+          "  if (!is_current || as<Leader>()) return;"),
     Fault("flow: a lost probe is never repeated",
           "server/raft/replication.cc",
           "if (must_wait && !is_prompted_) return", "if (must_wait) return"),

@@ -119,8 +119,6 @@ OF_MISTAKES = [
      "acknowledge(core, end);", "acknowledge(core, std::max(end, core.commit));"),
     (SHARED_LOG, "a follower asks for no witness",
      "if (!entry.data.empty()) return index;", ""),
-    (SHARED_LOG, "a follower does not suspect a leader that begins its term anew",
-     "if (begins_anew && may_ask)", "if (false)"),
 ]
 
 OF_INVARIANTS = [

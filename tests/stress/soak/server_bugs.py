@@ -27,7 +27,7 @@ BUGS = {
         ("linearizability",)),
     "read_without_quorum": (
         _SIMULATED["a leader answers reads without asking whether it still leads"],
-        ("linearizability", "readyz")),
+        ("linearizability", "readyz", "leases")),  # a read index confirms that a lease is gone
     "lease_ends_at_election": (
         replace(
             _SIMULATED["a new leader goes on with the time that a lease had under the last one"],

@@ -1,5 +1,6 @@
 """What Kubernetes' load costs at a fixed rate: CPU time, bytes at the block device, and latency."""
 
+import subprocess
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -8,12 +9,14 @@ from kv_steps import p99_sample
 from pod_rows import FIXED_RATE, USUAL
 from results import OVERLOADED, Sample
 from scenario import Bench, Outcome, Scenario, Step
-from servers import Cluster, Failure
+from servers import TIMEOUT, Cluster, Failure
 
 SECTION = "cost of Kubernetes' load"
 CADENCE_SECTION = "real cadence"
 LISTED = "CPU time for a listed pod"
 WRITTEN = "bytes written for each byte of a new pod"
+RESTART = "steady load: a restarted follower serves"
+DOWN_SECONDS = 10  # so the follower misses a compaction
 # The members have settled if the device gets less than SETTLED_BYTES in SETTLED_SECONDS. That is
 # longer than a backend may lag behind its WAL.
 SETTLED_BYTES, SETTLED_SECONDS = 200_000, 3
@@ -49,11 +52,14 @@ class Load:
     def disk_row(self) -> str:
         return f"{self.name}: disk writes a minute"
 
+    def flags(self, bench: Bench) -> list[str]:
+        return [f"--nodes={self.nodes}", f"--rate={self.updates_per_second}",
+                f"--compact-seconds={self.compact_seconds * bench.effort.time}"]
+
     def run(self, bench: Bench, *flags: str) -> Outcome:
         """Begins with a compaction, unless the load has none."""
-        return USUAL.load(bench, "update-pods", f"--nodes={self.nodes}",
-                          f"--rate={self.updates_per_second}", bench.seconds(self.seconds),
-                          f"--compact-seconds={self.compact_seconds * bench.effort.time}", *flags)
+        return USUAL.load(bench, "update-pods", *self.flags(bench), bench.seconds(self.seconds),
+                          *flags)
 
     def measure(self, bench: Bench) -> Iterator[Sample]:
         before = settled_device_bytes(bench.cluster)
@@ -100,6 +106,29 @@ def age(bench: Bench) -> None:
                f"--compact-seconds={2 * bench.effort.time}")
 
 
+def measure_restart(bench: Bench) -> Iterator[Sample]:
+    """Times a follower from its start until it serves a linearizable read. Meanwhile the other two
+    members take the steady load."""
+    members, leader = bench.cluster.members, bench.cluster.leader()
+    follower = next(each for each in members if each is not leader)
+    command = bench.load_command("update-pods", *USUAL.flags(bench), *STEADY.flags(bench),
+                                 f"--seconds={TIMEOUT}",
+                                 members=[each for each in members if each is not follower])
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as load:
+        try:
+            follower.stop()
+            time.sleep(DOWN_SECONDS * bench.effort.time)
+            begun = time.monotonic()
+            follower.spawn_in(members)
+            follower.await_ready()
+            took = time.monotonic() - begun
+            if load.poll() is not None:
+                raise Failure(f"the load ended with status {load.returncode}")
+        finally:
+            load.kill()
+    yield Sample(RESTART, took, "s")
+
+
 def measure_written(bench: Bench) -> Iterator[Sample]:
     before = bench.cluster.device_bytes()
     USUAL.create(bench)
@@ -117,6 +146,8 @@ SCENARIOS = [
              repetitions=3, has_tls=True, budget_seconds=490),
     Scenario(SECTION, 3, [Step(f"{HALF_STEADY.name}: pod update", HALF_STEADY.measure_latency)],
              age, repetitions=3, has_tls=True, budget_seconds=170),
+    Scenario(SECTION, 3, [Step(RESTART, measure_restart)], age, repetitions=3, has_tls=True,
+             budget_seconds=130),
     # The first step that runs creates the pods.
     Scenario(SECTION, 3, [Step(WRITTEN, measure_written), Step(LISTED, measure_lists)],
              repetitions=2, is_fresh=True, has_tls=True, budget_seconds=60),

@@ -36,8 +36,8 @@ class StartGuard {
 
   Core core_;
   PeerPort& peers_;
-  std::set<MemberId> asked_;    // the voters that have yet to respond
-  std::set<MemberId> holders_;  // of data, by their last response
+  std::set<MemberId> asked_;                             // the voters that have yet to respond
+  std::set<MemberId> holders_;                           // of data, by their last response
   std::map<MemberId, std::uint64_t> serves_until_tick_;  // a voter counts as serving until then
 };
 

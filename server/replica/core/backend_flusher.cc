@@ -176,7 +176,7 @@ void BackendFlusher::pass_on(HeldBatch held) {
   backend_.write(std::move(held.batch), std::move(done));
   if (!held.compaction) return;
   --held_compactions_;
-  compaction_tick_ = core_.ticks.now();
+  if (!compaction_.is_running()) compaction_tick_ = core_.ticks.now();
   compaction_.start(held.compaction->at, held.compaction->before);
 }
 
@@ -321,6 +321,7 @@ void BackendFlusher::drop_rows(mvcc::RowSet rows, Callback<void()> done) {
 }
 
 void BackendFlusher::compacted(Revision at) {
+  compaction_tick_ = core_.ticks.now();  // the next compaction may begin now
   core_.state.change_bucket(Bucket::meta, "finishedCompactRev", encode_revision(at));
   core_.state.counters().last_compaction =
       std::chrono::floor<std::chrono::seconds>(core_.clock.wall().time_since_epoch());

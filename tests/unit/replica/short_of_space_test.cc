@@ -121,6 +121,13 @@ TEST_CASE("a compaction that waits for a reader holds the batches back only for 
   member.log.free = 0;
   (void)member.compact(1000);
   member.run();
+  SUBCASE("no other compaction follows") {}
+  SUBCASE("the compactions behind it do not prolong the wait") {
+    for (const int revision : {1100, 1200}) {
+      (void)member.compact(revision);
+      member.run();
+    }
+  }
   bool is_written = false;
   member.replica->when_written([&] { is_written = true; });
   member.run();

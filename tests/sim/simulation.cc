@@ -77,6 +77,8 @@ void Simulation::demand_progress() {
     claim(world_.scheduler.now() < deadline, "a healed cluster makes progress");
     claim(world_.scheduler.run_next(), "there is always something to come");
     Member* leads = leader();
+    const bool is_late = world_.scheduler.now() > deadline - kTicksToSettle / 2 * kTick;
+    if (leads == nullptr && is_late) retire_unaware();
     if (leads == nullptr || leads->applied_index() != leads->node()->last_index()) continue;
     retire_non_members(*leads);
     if (leads->node()->transferring_to() == MemberId{}) demand(*leads);
@@ -91,6 +93,20 @@ void Simulation::retire_non_members(const Member& leads) {
   if (!std::ranges::binary_search(members, leads.id())) return;
   for (auto& [id, place] : places_) {
     if (!std::ranges::binary_search(members, id)) retire(id);
+  }
+}
+
+// Without pre-votes, a member that has missed its removal may win a lagging voter's vote in every
+// term. A real one exits, because the transport of a member that knows better tells it so.
+void Simulation::retire_unaware() {
+  const auto lists = [](const Member& member, MemberId id) {
+    return member.is_up() && raft::is_member(member.node()->conf_state(), id);
+  };
+  for (const auto& [id, place] : places_) {
+    for (const auto& [other_id, other] : places_) {
+      if (!lists(*place.member, id) || lists(*other.member, id)) continue;
+      if (other.member->applied_index() > place.member->node()->commit_index()) retire(id);
+    }
   }
 }
 

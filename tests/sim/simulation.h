@@ -110,6 +110,7 @@ class Simulation : private Host {
   void heal();
   void demand_progress();
   void retire_non_members(const Member& leads);
+  void retire_removed();
   [[nodiscard]] bool is_settled();
   void start(MemberId id);
   void tick(MemberId id);
@@ -130,7 +131,7 @@ class Simulation : private Host {
   void cut_one_way();
   void end_partition();
   void slow_disk();
-  void retire_removed();
+  void retire_unaware();
 
   RunOptions options_;
   World world_;

@@ -14,9 +14,8 @@ from servers import TIMEOUT, Failure, Member
 from support.encoding import b64
 
 SECTION = "whole commands"
-GET = "get command"
-BUILT_GET = f"{GET}, built by scripts/run"
-MTLS_GET = f"{GET} with mTLS, CPU time"
+GET, BUILT_GET = "get command, static program", "get command, built by scripts/run"
+MTLS_GET = "get command with mTLS, CPU time"
 SAVE, STATUS, RESTORE = "snapshot save", "snapshot status", "restore until it serves"
 MILLION = "a million keys"
 # Both stores hold about as many bytes. Large transactions fill them quickly.

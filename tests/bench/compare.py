@@ -27,7 +27,6 @@ import machine
 import overload_rows
 import pod_rows
 import server_rows
-import size_page
 import size_rows
 import zone_rows
 from path_options import add_paths, program
@@ -37,15 +36,13 @@ from servers import Contender, Failure
 
 BUILT_CLIENT = "ctl/quoratectl"  # in a build directory
 # These run only with --only.
-LONG_SECTIONS = (*detail.huge_store.SECTIONS, cost_rows.CADENCE_SECTION, defrag_rows.SECTION,
-                 size_rows.LARGEST.section)
+LONG_SECTIONS = (*detail.huge_store.SECTIONS, cost_rows.CADENCE_SECTION, size_rows.LARGEST.section)
 EXAMPLES = """examples:
-  scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 25 minutes
+  scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 40 minutes
   scripts/bench --etcd /opt/etcd/etcd --sizes   up to a million keys: five minutes
-  scripts/bench --summary --write               whole commands and the README: six minutes
+  scripts/bench --only "whole commands"         get, and the snapshot commands: three minutes
   scripts/bench --only pods                     Kubernetes' load at full speed: three minutes
-  scripts/bench --only defrag --write           measure and publish only the defragmentation
-  scripts/bench --only "v2 on" --write          the same for v2, with an etcd before 3.6
+  scripts/bench --only "v2 on" --write          measure and publish v2, with an etcd before 3.6
   scripts/bench --costs                         CPU time, disk writes and zones: 13 minutes
   scripts/bench --only cadence                  the costs with a compaction every 5 min: 20 minutes
   scripts/bench --only "puts, 300" --quick      a first look at some rows
@@ -70,10 +67,8 @@ def parse_options() -> argparse.Namespace:
         help="the rows with these words in their name or section; may be repeated")
     add("--runs", type=int, metavar="N", help="of each row; default: 2 to 7")
     add("--random-pods", action="store_true", help="pods whose values do not compress")
-    add("--sizes", action="store_true", help="reads and lists by the size of the store instead")
+    add("--sizes", action="store_true", help="only reads and lists by the size of the store")
     add("--costs", action="store_true", help="only the costs of fixed loads, and the zones")
-    add("--summary", action="store_true",
-        help="only whole commands, and the README's rows except for its disk writes")
     add("--all", action="store_true", help="also the detailed rows, which are not published")
     add("--quick", action="store_true", help="small stores and short loads: only a rough idea")
     add("--gigabytes", type=float, default=Effort.gigabytes, metavar="N",
@@ -88,12 +83,8 @@ def parse_options() -> argparse.Namespace:
                      "leave out --quick, --baseline and --random-pods")
     if options.runs is not None and options.runs < 1:
         parser.error("--runs must be at least 1")
-    if options.write and options.sizes and options.only:
-        parser.error("--write needs all sizes: leave out --only")
     if options.costs and (options.sizes or options.only):
         parser.error("--costs chooses the rows: leave out --sizes and --only")
-    if options.summary and (options.costs or options.sizes or options.only):
-        parser.error("--summary chooses the rows: leave out --costs, --sizes and --only")
     if options.gigabytes < 0.001:
         parser.error("--gigabytes must be at least 0.001")
     if not (options.etcd or options.baseline or options.saved):
@@ -153,16 +144,14 @@ def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
     wanted = []
     usual = (cluster_rows.SCENARIOS + overload_rows.SCENARIOS + server_rows.SCENARIOS
              + pod_rows.SCENARIOS + command_rows.SCENARIOS + cost_rows.SCENARIOS
-             + zone_rows.SCENARIOS + detail.SCENARIOS + defrag_rows.SCENARIOS + [size_rows.LARGEST])
+             + zone_rows.SCENARIOS + detail.SCENARIOS + defrag_rows.SCENARIOS
+             + size_rows.SCENARIOS + [size_rows.LARGEST])
     for scenario in size_rows.SCENARIOS if options.sizes else usual:
         if options.only:
             steps = [step for step in scenario.steps
                      if any(words in f"{scenario.section}: {step.name}" for words in options.only)]
         elif options.costs:
             steps = list(scenario.steps) if scenario.section in figures_pages.COST_SECTIONS else []
-        elif options.summary:
-            steps = [step for step in scenario.steps
-                     if figures_pages.is_in_summary(scenario.section, step.name)]
         elif options.sizes:
             steps = list(scenario.steps)
         elif options.baseline and not options.all:
@@ -209,13 +198,8 @@ def measure(runner: Runner, scenarios: list[Scenario], file: Path) -> bool:
 
 
 def publish(results: Results) -> None:
-    has_sizes = list(results.sections()) == [each.section for each in size_rows.SCENARIOS]
-    if (results.is_quick or results.contenders[0] != "etcd"
-            or not (has_sizes or results.published().rows)):
+    if results.is_quick or results.contenders[0] != "etcd" or not results.published().rows:
         sys.exit("--write needs the results of a full comparison with etcd")
-    if has_sizes:
-        size_page.write(results)
-        return print("updated docs/performance.md and docs/sizes.svg", file=sys.stderr)
     figures_pages.write(results)
     print("updated the figures in README.md and docs/", file=sys.stderr)
 
@@ -229,14 +213,12 @@ def compare(options: argparse.Namespace) -> None:
                       datetime.date.today().isoformat(), machine.hardware(directory),
                       is_quick=options.quick)
     published, earlier = directory / "published.json", None
-    sections = [each.section for each in scenarios]
-    has_own_table = options.sizes or options.costs or options.summary or sections in (
-        [each.section for each in defrag_rows.SCENARIOS], [server_rows.V2_SECTION])
-    if options.write and options.only and not has_own_table:
+    has_own_table = all(each.needs_v2 for each in scenarios)
+    if options.write and (options.only or options.costs or options.sizes) and not has_own_table:
         earlier = Results.read(published) if published.exists() else None
         if not (earlier and earlier.has_same_subject(results)):
-            sys.exit("--only with --write renews rows of a run from today with the same programs, "
-                     "and there is none: leave out --only")
+            sys.exit("--write with some rows renews a run from today with the same programs, and "
+                     "there is none: leave out --only, --costs and --sizes")
     effort = (Effort(time=0.25, size=0.1) if options.quick
               else Effort(time=0.6) if options.baseline else Effort())
     effort = dataclasses.replace(effort, gigabytes=options.gigabytes,

@@ -1,6 +1,6 @@
-"""Shows results as Markdown, and writes them into the pages: docs/performance.md has every
-published row, and shows docs/performance.svg. README.md has a few rows of the summary. The summary
-and the other parts in OWN_MARKERS can be renewed alone."""
+"""Shows results as Markdown, and writes them into the pages. docs/performance.md has the tables of
+one run under one caption, and README.md quotes a few of its rows. Only the rows of v2 may come from
+another run, because they need an older etcd."""
 
 import dataclasses
 import re
@@ -11,24 +11,30 @@ import command_rows
 import cost_rows
 import defrag_rows
 import server_rows
+import size_page
+import size_rows
 import zone_rows
 from chart import chart_of
 from results import OVERLOADED, SATURATED, STALLED, Results, Row, median_with_spread, comparison_of
 
 ROOT = Path(__file__).resolve().parents[2]
-ALL, SHORT, CHART = ROOT / "docs/performance.md", ROOT / "README.md", ROOT / "docs/performance.svg"
+ALL, SHORT = ROOT / "docs/performance.md", ROOT / "README.md"
+CHART, SIZES_CHART = ROOT / "docs/performance.svg", ROOT / "docs/sizes.svg"
 
-# The README shows these rows of the summary, and a cost in which etcd is better.
+# The README shows the first row with each of these names.
 HEADLINES = ("puts, 300 clients", "reads, 300 clients", "pause after kill -9 of the leader",
-             "memory of a member")
-COMMAND_HEADLINES = (command_rows.GET, f"{command_rows.SAVE}, {command_rows.MILLION}",
-                     f"{command_rows.RESTORE}, {command_rows.MILLION}")
-COST_HEADLINE = cost_rows.STEADY.disk_row
+             "memory of a member", command_rows.GET, command_rows.BUILT_GET,
+             f"{command_rows.SAVE}, {command_rows.MILLION}",
+             f"{command_rows.RESTORE}, {command_rows.MILLION}", cost_rows.STEADY.disk_row)
 COST_SECTIONS = (cost_rows.SECTION, zone_rows.SECTION)
-OWN_MARKERS = {**dict.fromkeys(COST_SECTIONS, "costs"), defrag_rows.SECTION: "defrag",
-               server_rows.V2_SECTION: "v2", command_rows.SECTION: "summary"}
+SIZE_SECTIONS = tuple(each.section for each in size_rows.SCENARIOS)
+# The other sections stand between the markers "figures".
+OWN_MARKERS = {**dict.fromkeys(COST_SECTIONS, "costs"), **dict.fromkeys(SIZE_SECTIONS, "sizes"),
+               defrag_rows.SECTION: "defrag", server_rows.V2_SECTION: "v2",
+               command_rows.SECTION: "commands"}
+# A clear loss, in a table with a verdict or in the table of sizes.
+LOSS = re.compile(r"× worse \||\(0\.\d×\)")
 
-MEDIANS = "\nEach figure is a median, with the lowest and highest run in brackets."
 MARKS = {SATURATED: "†", OVERLOADED: "‡", STALLED: "§"}
 FOOTNOTES = {
     "†": "The load generator was saturated, so the server may be faster than this.",
@@ -55,14 +61,11 @@ def table_of(section: str, rows: list[Row], contenders: list[str]) -> str:
     return "\n".join(lines)
 
 
-def footnotes_of(text: str) -> list[str]:
-    return [f"{mark} {footnote}" for mark, footnote in FOOTNOTES.items() if mark in text]
-
-
 def caption_of(results: Results) -> str:
     old, new = results.versions
     caption = (f"{new} vs. {old}, measured on {results.date}.\n"
-               f"Hardware: {results.hardware}.{MEDIANS}")
+               f"Hardware: {results.hardware}.\n"
+               "Each figure is a median, with the lowest and highest run in brackets.")
     if results.is_quick:
         caption += "\n**This was a quick run: the stores had a tenth of their size.**"
     if results.is_loaded:
@@ -71,28 +74,31 @@ def caption_of(results: Results) -> str:
     return caption
 
 
+def with_footnotes(*tables: str) -> str:
+    footnotes = [f"{mark} {text}" for mark, text in FOOTNOTES.items() if mark in "".join(tables)]
+    return "\n\n".join([*tables, *footnotes]) + "\n"
+
+
+def tables_of(results: Results) -> str:
+    return with_footnotes(*(table_of(section, rows, results.contenders)
+                            for section, rows in results.sections().items()))
+
+
 def report_of(results: Results) -> str:
-    tables = [table_of(section, rows, results.contenders)
-              for section, rows in results.sections().items()]
-    return "\n\n".join([caption_of(results), *tables, *footnotes_of("".join(tables))]) + "\n"
+    return f"{caption_of(results)}\n\n{tables_of(results)}"
 
 
-def is_in_summary(section: str, name: str) -> bool:
-    return (section == command_rows.SECTION
-            or (section == cluster_rows.SECTION and name in HEADLINES))
-
-
-def headlines(summary: str, costs: str) -> str:
-    """The README's table, from two reports. The costs keep their caption if it is another."""
-    caption = summary.partition("\n\n")[0]
-    head, rule, *rows = (line for line in (summary + costs).splitlines() if line.startswith("|"))
+def headlines(caption: str, tables: str) -> str:
+    """The README's figures. A sentence after them names every row of `tables` that etcd wins."""
+    head, rule, *rows = (line for line in tables.splitlines() if line.startswith("|"))
+    first = {row.split(" | ")[0][2:]: row for row in reversed(rows)}
     table = "\n".join([head.replace(cluster_rows.SECTION, "benchmark"), rule,
-                       *(row for name in (*HEADLINES, *COMMAND_HEADLINES, COST_HEADLINE)
-                         for row in rows if row.startswith(f"| {name} |"))])
-    parts = [caption, table, *footnotes_of(table)]
-    if (other := costs.partition("\n\n")[0]) not in ("", caption):
-        parts.append("The last row: " + other.replace(MEDIANS, ""))
-    return "\n\n".join(parts) + "\n"
+                       *(first[name] for name in HEADLINES if name in first)])
+    text = f"{caption}\n{with_footnotes(table)}"
+    if losses := [f"*{row.split(' | ')[0][2:]}*" for row in rows if LOSS.search(row)]:
+        text += ("\nOf [all benchmarks](docs/performance.md), etcd is ahead in these: "
+                 f"{'; '.join(losses)}.\n")
+    return text
 
 
 def between_markers(name: str) -> re.Pattern[str]:
@@ -115,27 +121,28 @@ def shown_in(page: Path, name: str = "figures") -> str:
 
 def readme_figures() -> str:
     """The README's figures, as they follow from docs/performance.md."""
-    return headlines(shown_in(ALL, "summary"), shown_in(ALL, "costs"))
+    markers = dict.fromkeys(["figures", *OWN_MARKERS.values()])
+    return headlines(shown_in(ALL, "caption"), "".join(shown_in(ALL, name) for name in markers))
 
 
 def parts_of(results: Results) -> dict[str, Results]:
-    """The published rows by their markers. The summary repeats a few rows of the main figures, so a
-    run of only the summary must not replace those figures."""
-    rows = results.published().rows
-    summary = [row for row in rows if is_in_summary(row.section, row.name)]
+    """The published rows by their markers."""
     parts: dict[str, list[Row]] = {}
-    if rows != summary:
-        for row in rows:
-            parts.setdefault(OWN_MARKERS.get(row.section, "figures"), []).append(row)
-    if summary:
-        parts["summary"] = summary
+    for row in results.published().rows:
+        parts.setdefault(OWN_MARKERS.get(row.section, "figures"), []).append(row)
     return {name: dataclasses.replace(results, rows=part) for name, part in parts.items()}
 
 
 def write(results: Results) -> None:
-    parts = parts_of(results)
-    for name, part in parts.items():
-        replace_between_markers(ALL, name, report_of(part))
+    for name, part in parts_of(results).items():
+        text = tables_of(part)
+        if name == "figures":
+            replace_between_markers(ALL, "caption", caption_of(results) + "\n")
+            CHART.write_text(chart_of(part), encoding="utf-8")
+        elif name == "sizes":
+            text = with_footnotes(size_page.table_of(part))
+            SIZES_CHART.write_text(size_page.chart_of(part), encoding="utf-8")
+        elif name == "v2":
+            text = f"{caption_of(results).splitlines()[0]}\n\n{text}"
+        replace_between_markers(ALL, name, text)
     replace_between_markers(SHORT, "figures", readme_figures())
-    if "figures" in parts:
-        CHART.write_text(chart_of(parts["figures"]), encoding="utf-8")

@@ -10,10 +10,8 @@ import cluster_rows
 import command_rows
 import cost_rows
 import size_page
-import zone_rows
 from chart import PLOT_LEFT, PLOT_RIGHT, WIDTH, chart_of
-from figures_pages import (COMMAND_HEADLINES, COST_HEADLINE, HEADLINES, headlines, parts_of,
-                           report_of)
+from figures_pages import HEADLINES, caption_of, headlines, parts_of, report_of, tables_of
 from kv_steps import p99_sample
 from long_checks import Period, Record, checks_of
 from results import (OVERLOADED, SATURATED, Results, Sample, median_with_spread, number,
@@ -37,6 +35,10 @@ def add(results, name, unit, etcd, quorate, notes=(), section="three members", i
     for value in quorate:
         results.add(section, is_published, "Quorate", Sample(name, value, unit))
     return results
+
+
+def readme_of(results):
+    return headlines(caption_of(results), tables_of(results))
 
 
 def comparison(unit, etcd, quorate, notes=()):
@@ -89,7 +91,7 @@ class Reports(unittest.TestCase):
 
     def test_a_loaded_machine_shows_everywhere(self):
         results = dataclasses.replace(add(empty(), "puts", "/s", [1], [2]), others_share=0.4)
-        for text in (report_of(results), headlines(report_of(results), ""), chart_of(results)):
+        for text in (report_of(results), readme_of(results), chart_of(results)):
             self.assertIn("The machine was loaded", text)
 
     def test_a_report_marks_a_quick_run(self):
@@ -97,7 +99,7 @@ class Reports(unittest.TestCase):
 
     def test_a_saturated_generator_is_marked_and_explained(self):
         results = add(empty(), HEADLINES[0], "/s", [1], [2], [SATURATED])
-        for text in (report_of(results), headlines(report_of(results), "")):
+        for text in (report_of(results), readme_of(results)):
             self.assertIn("| 1.00 † | 2.00 |", text)
             self.assertIn("† The load generator was saturated", text)
         self.assertIn("† The load generator was saturated", chart_of(results))
@@ -114,50 +116,37 @@ class Reports(unittest.TestCase):
     def test_headlines_come_from_the_cluster_and_the_commands(self):
         results = add(empty(), HEADLINES[0], "/s", [111], [222])
         add(results, HEADLINES[0], "/s", [555], [666], section="one server")
-        add(results, "another row", "s", [333], [444], [SATURATED], section=command_rows.SECTION)
-        add(results, COMMAND_HEADLINES[0], "ms", [777], [888], section=command_rows.SECTION)
-        short = headlines(report_of(parts_of(results)["summary"]), "")
-        for part in ("| 111 | 222 |", "| 777 | 888 |"):
+        add(results, "another row", "s", [444], [333], [SATURATED], section=command_rows.SECTION)
+        add(results, command_rows.GET, "ms", [888], [777], section=command_rows.SECTION)
+        short = readme_of(results)
+        for part in ("| 111 | 222 |", "| 888 | 777 |"):
             self.assertIn(part, short)
-        for part in ("333", "555", "†", cluster_rows.SECTION):
+        for part in ("333", "555", "†", cluster_rows.SECTION, "ahead"):
             self.assertNotIn(part, short)
 
-    def test_a_run_replaces_only_the_tables_that_it_has_measured(self):
-        def names(results):
-            return {marker: [row.name for row in part.rows]
-                    for marker, part in parts_of(results).items()}
+    def test_the_readme_names_every_clear_loss(self):
+        results = add(empty(), HEADLINES[0], "/s", [1], [2])
+        add(results, "level", "s", [1, 3], [2, 4])
+        add(results, "slower", "s", [1], [2], section=command_rows.SECTION)
+        sizes = size_page.table_of(add(empty(), "fewer", "/s", [2], [1], section="10 keys"))
+        self.assertRegex(headlines("", tables_of(results) + sizes),
+                         r"etcd is ahead in these: \*slower\*; \*fewer\*\.\n$")
+
+    def test_each_published_row_stands_in_one_table(self):
         results = add(empty(), HEADLINES[0], "/s", [1], [2])
         add(results, "get", "ms", [1], [2], section=command_rows.SECTION)
-        self.assertEqual(names(results), {"summary": [HEADLINES[0], "get"]})
-        self.assertEqual(names(add(results, "lists", "/s", [1], [2])),
-                         {"summary": [HEADLINES[0], "get"], "figures": [HEADLINES[0], "lists"]})
-        self.assertEqual(names(add(empty(), "disk", "MB", [1], [2], section=cost_rows.SECTION)),
-                         {"costs": ["disk"]})
-
-    def test_the_headlines_end_with_one_cost(self):
-        above = report_of(add(empty(), HEADLINES[0], "/s", [1], [2]))
-        costs = add(empty(), COST_HEADLINE, "MB", [111], [222], [OVERLOADED],
-                    section=cost_rows.SECTION)
-        add(costs, "a read", "ms", [333], [444], section=zone_rows.SECTION)
-        short = headlines(above, report_of(costs))
-        for part in ("| 1.00 | 2.00 |", "| 111 ‡ | 222 |", "‡ The server did not keep up"):
-            self.assertIn(part, short)
-        self.assertNotIn("333", short)
-
-    def test_the_readme_repeats_the_caption_only_for_costs_of_another_run(self):
-        above = report_of(add(empty(), HEADLINES[0], "/s", [1], [2]))
-        costs = report_of(add(empty(), COST_HEADLINE, "MB", [1], [2], section=cost_rows.SECTION))
-        self.assertEqual(headlines(above, costs).count("Hardware"), 1)
-        self.assertIn("abc1234", headlines(above.replace("abc1234", "0000000"), costs))
+        add(results, "disk", "MB", [1], [2], section=cost_rows.SECTION)
+        add(results, "detail", "MB", [1], [2], is_published=False)
+        self.assertEqual({marker: [row.name for row in part.rows]
+                          for marker, part in parts_of(results).items()},
+                         {"figures": [HEADLINES[0]], "commands": ["get"], "costs": ["disk"]})
 
     def test_every_headline_is_measured_three_times(self):
-        names = {name for scenario in cluster_rows.SCENARIOS + command_rows.SCENARIOS
-                 if scenario.repetitions >= 3
+        scenarios = cluster_rows.SCENARIOS + command_rows.SCENARIOS + cost_rows.SCENARIOS
+        names = {name for scenario in scenarios if scenario.repetitions >= 3
                  for step in scenario.steps for name in step.name.split("; ")}
-        self.assertEqual({*HEADLINES, *COMMAND_HEADLINES} - names, set())
-        steady, = (each for each in cost_rows.SCENARIOS
-                   if cost_rows.STEADY.name in [step.name for step in each.steps])
-        self.assertGreaterEqual(steady.repetitions, 3)
+        self.assertIn(cost_rows.STEADY.name, names)
+        self.assertEqual(set(HEADLINES) - names, {cost_rows.STEADY.disk_row})
 
 
 class Saved(unittest.TestCase):

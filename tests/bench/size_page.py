@@ -4,12 +4,10 @@ import math
 import statistics
 from xml.sax.saxutils import escape
 
-import figures_pages
 from chart import MARGIN, STYLE, WIDTH, text
 from results import SATURATED, Results, Row, number, comparison_of
 from size_rows import LISTS, READS
 
-CHART = figures_pages.ROOT / "docs/sizes.svg"
 HEIGHT, PLOT_TOP, PLOT_BOTTOM = 340, 100, 280
 PANEL_WIDTH, INSET = 400, 50
 # etcd keeps and replays the large transactions that fill the store, so a ratio would flatter us.
@@ -87,13 +85,3 @@ def chart_of(results: Results) -> str:
         text(MARGIN, HEIGHT - 16, f"{results.versions[1]}, {results.date}. {results.hardware}.",
              "small muted"),
         "</svg>\n"])
-
-
-def write(results: Results) -> None:
-    table = table_of(results)
-    caption = f"{results.versions[1]} vs. {results.versions[0]}, measured on {results.date}."
-    if results.is_loaded:
-        caption += "\n**The machine was loaded: do not rely on these figures.**"
-    report = "\n\n".join([caption, table, *figures_pages.footnotes_of(table)]) + "\n"
-    figures_pages.replace_between_markers(figures_pages.ALL, "sizes", report)
-    CHART.write_text(chart_of(results), encoding="utf-8")

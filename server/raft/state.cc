@@ -297,8 +297,9 @@ void Node::State::on_vote_request(const Message& request) {
   if (request.term > core.term && core.config.check_quorum && cause != Cause::transfer) {
     if (as<Leader>() || (as<Follower>() && as<Follower>()->is_loyal(core, cause))) return;
   }
-  // A pre-vote's term does not exist yet. The refusal of an old one tells its sender this term.
-  if (request.type == MessageType::vote && !reach(request.term)) return;
+  // A pre-vote's term does not exist yet. A request of an older term gets a refusal with this term,
+  // which its sender may learn in no other way: this member's configuration may lack the sender.
+  if (request.type == MessageType::vote) static_cast<void>(reach(request.term));
   Follower* const follower = as<Follower>();
   const bool is_failover = request.type == MessageType::pre_vote && request.term >= core.term &&
                            cause == Cause::failover && core.config.has_failover;

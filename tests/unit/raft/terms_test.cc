@@ -106,14 +106,34 @@ TEST_CASE("a learner whose term is ahead makes the leader catch up with that ter
   }
 }
 
+TEST_CASE("a candidate of an older term is refused, and learns the newer term (Raft §5.1)") {
+  Cluster::Options options;
+  options.conf.voters = {n1, n2};
+  options.config.pre_vote = false;
+  Cluster cluster{options};
+  // n1 reaches term 5 without a vote and without a leader.
+  cluster.step(n1, Received{{.type = MessageType::vote_response,
+                             .to = n1,
+                             .from = n2,
+                             .term = Term{5},
+                             .reject = true}});
+  cluster.step(n2, Campaign{});
+  cluster.stabilize();
+  CHECK(cluster.node(n2).role() == Role::follower);
+  CHECK(cluster.node(n2).term() == Term{5});
+  cluster.step(n2, Campaign{});
+  cluster.stabilize();
+  CHECK(cluster.leader() == n2);
+}
+
 TEST_CASE("other messages of an older term are dropped (Raft §5.1)") {
   Cluster cluster = Cluster::of(3);
   cluster.step(n1, heartbeat(n2, n1, 5));
   cluster.take_network();
   for (const MessageType type :
-       {MessageType::vote, MessageType::vote_response, MessageType::append_response,
-        MessageType::heartbeat_response, MessageType::snapshot, MessageType::timeout_now,
-        MessageType::transfer_leader, MessageType::read_index_response}) {
+       {MessageType::vote_response, MessageType::append_response, MessageType::heartbeat_response,
+        MessageType::snapshot, MessageType::timeout_now, MessageType::transfer_leader,
+        MessageType::read_index_response}) {
     cluster.step(n1, Received{{.type = type, .to = n1, .from = n3, .term = Term{4}}});
     CHECK(cluster.network().empty());
     CHECK(cluster.node(n1).role() == Role::follower);

@@ -38,7 +38,7 @@ BUILT_CLIENT = "ctl/quoratectl"  # in a build directory
 # These run only with --only.
 LONG_SECTIONS = (*detail.huge_store.SECTIONS, cost_rows.CADENCE_SECTION, size_rows.LARGEST.section)
 EXAMPLES = """examples:
-  scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 40 minutes
+  scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 35 minutes
   scripts/bench --etcd /opt/etcd/etcd --sizes   up to a million keys: five minutes
   scripts/bench --only "whole commands"         get, and the snapshot commands: three minutes
   scripts/bench --only pods                     Kubernetes' load at full speed: three minutes

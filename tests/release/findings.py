@@ -3,6 +3,9 @@
 from collections.abc import Mapping, Set
 from dataclasses import dataclass, field
 
+# Begins the reason for a difference that an old test sees only with some timings.
+SOMETIMES = "sometimes: "
+
 
 @dataclass
 class Findings:
@@ -62,8 +65,9 @@ def judge(findings: Findings, accepted: Mapping[str, str]) -> Judgement:
         "DIFFERENT": {name: details for name, details in findings.differences.items()
                       if name not in known},
         "STALE": {name: "no longer differs; remove it from tests/release/previous.py"
-                  for name in accepted
-                  if name not in findings.differences and not _is_among(name, unknown)},
+                  for name, reason in accepted.items()
+                  if name not in findings.differences and not _is_among(name, unknown)
+                  and not reason.startswith(SOMETIMES)},
         "TOO WIDE": dict.fromkeys(too_wide, "would hide other differences; name one case or one "
                                             "line in tests/release/previous.py"),
     }

@@ -50,7 +50,8 @@ _REFUSED_HOSTS = ("TRUSTED.example", "trusted.example.", "unknown.example", "unk
 #     ("tests", "ctl_compare_kv line 12"): "the command printed a wrong count",
 #     ("examples", "docs/commands.md line 112"): "the example prints the release's version",
 # An entry excuses one test case or one command. An entry for a whole test or page fails the check,
-# and so does one that no longer differs. A reworded stable message belongs in docs/upgrade.md.
+# and so does one that no longer differs, unless its reason begins with "sometimes: ".
+# A reworded stable message belongs in docs/upgrade.md.
 ACCEPTED: dict[tuple[str, str], str] = {
     **{("tests", f"ctl_compare_{cases} line {line}"): "the error of usage is reworded"
        for cases, lines in _USAGE_ERRORS.items() for line in lines},
@@ -120,5 +121,6 @@ ACCEPTED: dict[tuple[str, str], str] = {
         "defrag failed beside a snapshot, where etcd waits",
     ("tests", "history_limits "
               "DiskTest.test_history_stays_if_it_cannot_make_up_for_another_programs_files"):
-        "status named a disk as the limit of a history that does not yield to that disk",
+        "sometimes: status named a disk as the limit of a history that does not yield to that "
+        "disk. The test passes if it asks before the member has measured the full disk",
 }

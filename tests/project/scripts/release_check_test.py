@@ -48,6 +48,11 @@ class Judging(unittest.TestCase):
         found = judge(Findings(), {"status A.test_b": "why"})
         self.assertEqual((found.result, found.summary), ("failed", "1 stale"))
 
+    def test_an_entry_that_differs_only_sometimes_passes_either_way(self):
+        accepted = {"status A.test_b": "sometimes: why"}
+        for differences in ({}, {"status A.test_b": "failed"}):
+            self.assertEqual(judge(Findings(differences=differences), accepted).result, "passed")
+
     def test_an_entry_is_not_stale_if_its_test_has_not_run(self):
         accepted = {"status A.test_b": "why"}
         self.assertEqual(judge(Findings(left_out={"status"}), accepted).result, "passed")

@@ -2,9 +2,9 @@
 
 #include <cerrno>
 #include <poll.h>
-#include <string>
 #include <unistd.h>
 
+#include "common/fs/read_buffer.h"
 #include "common/pack/unpacker.h"
 #include "common/text/go_text.h"
 
@@ -24,7 +24,7 @@ Status unpack(Produce produce, const std::vector<pack::Identity>& identities, co
 }
 
 Status read_stream(int descriptor, const Sink& sink) {
-  for (std::string buffer(kUnpackBytes, '\0');;) {
+  for (ReadBuffer buffer(kUnpackBytes);;) {
     const ssize_t got = ::read(descriptor, buffer.data(), buffer.size());
     if (got == 0) return {};
     if (got > 0) {

@@ -11,6 +11,7 @@
 #include "common/fs/descriptor.h"
 #include "common/fs/durable.h"
 #include "common/fs/posix_disk.h"
+#include "common/fs/read_buffer.h"
 #include "common/text/go_text.h"
 #include "server/backend/sqlite/backend_link.h"
 #include "server/datadir/file_owner.h"
@@ -72,8 +73,8 @@ bool have_same_bytes(const fs::path& one, const fs::path& other) {
   if (error || bytes != fs::file_size(other, error)) return false;
   const Descriptor first = Descriptor::open(one, O_RDONLY);
   const Descriptor second = Descriptor::open(other, O_RDONLY);
-  std::string left(kComparedBytes, '\0');
-  std::string right = left;
+  ReadBuffer left(kComparedBytes);
+  ReadBuffer right = left;
   for (std::uintmax_t offset = 0; offset < bytes; offset += kComparedBytes) {
     const auto count = read_all_at(first.get(), offset, left);
     if (!count || count != read_all_at(second.get(), offset, right) || left != right) return false;

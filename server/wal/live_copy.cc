@@ -1,8 +1,8 @@
 #include "server/wal/live_copy.h"
 
 #include <algorithm>
-#include <vector>
 
+#include "common/fs/read_buffer.h"
 #include "server/wal/segment_reader.h"
 
 namespace quorate::wal {
@@ -23,7 +23,7 @@ Result<std::uint64_t> end_of(Disk& disk, const std::filesystem::path& dir, std::
 }
 
 Status copy_bytes(DiskFile& from, DiskFile& to, std::uint64_t bytes) {
-  std::vector<char> chunk(kChunkBytes);
+  ReadBuffer chunk(kChunkBytes);
   for (std::uint64_t done = 0; done < bytes;) {
     const auto wanted =
         static_cast<std::size_t>(std::min<std::uint64_t>(kChunkBytes, bytes - done));

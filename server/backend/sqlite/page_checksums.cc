@@ -7,6 +7,7 @@
 #include "common/crc32c.h"
 #include "common/ensure.h"
 #include "common/fs/descriptor.h"
+#include "common/fs/read_buffer.h"
 #include "common/text/go_text.h"
 #include "server/backend/sqlite/sqlite_error.h"
 
@@ -31,13 +32,13 @@ bool PageChecksums::read_back(const std::string& path, std::size_t bytes_max) {
   constexpr std::size_t kPagesPerRead = 64;
   const Descriptor file = Descriptor::open(path, O_RDONLY);
   if (!file.is_open()) throw SqliteError{path + ": " + go_errno(errno)};
-  std::string buffer;
+  ReadBuffer buffer;
   const auto check = [&](std::size_t first, std::size_t count) {
     buffer.resize(count * page_bytes_);
     const auto size = read_all_at(file.get(), first * page_bytes_, buffer);
     if (!size) throw SqliteError{path + ": " + go_errno(errno)};
     for (std::size_t at = 0; at < buffer.size(); at += page_bytes_) {
-      const std::string_view page = std::string_view{buffer}.substr(at, page_bytes_);
+      const std::string_view page{buffer.data() + at, page_bytes_};
       if (at + page_bytes_ <= *size && !contradict(first * page_bytes_ + at, page)) continue;
       throw SqliteError{path + " does not hold what was written to it; check the disk"};
     }

@@ -6,6 +6,7 @@
 #include "common/fs/durable.h"
 #include "common/fs/held_directory.h"
 #include "common/fs/posix_disk.h"
+#include "common/fs/read_buffer.h"
 #include "common/pack/packer.h"
 #include "common/s3/upload.h"
 #include "common/sys/disk_space.h"
@@ -158,7 +159,7 @@ Status SnapshotUpload::upload(const Packed& packed) {
   if (!file) return lost(file.error().message);
   s3::Upload upload{bucket_.client(), bucket_.place_of(packed.folder, packed.object).key};
   upload.expect(packed.object.bytes);
-  std::string chunk(kSnapshotChunkBytes, '\0');
+  ReadBuffer chunk(kSnapshotChunkBytes);
   std::uint32_t checksum = 0;
   for (std::uint64_t offset = 0; offset < packed.object.bytes; offset += chunk.size()) {
     const auto size = (*file)->read(offset, chunk);

@@ -6,11 +6,11 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <utility>
-#include <vector>
 
 #include "common/boltfile/trailer.h"
 #include "common/ensure.h"
 #include "common/fs/held_directory.h"
+#include "common/fs/read_buffer.h"
 #include "common/text/go_text.h"
 
 namespace quorate::datadir {
@@ -96,7 +96,7 @@ Status SnapshotFile::read(std::uint64_t offset, std::span<char> into) const {
 Status SnapshotFile::check_hash(const std::stop_token& stop) const {
   ENSURE(seen_.bytes >= boltfile::kTrailerBytes);
   const std::uint64_t body = seen_.bytes - boltfile::kTrailerBytes;
-  std::vector<char> space(kChunkBytes);
+  ReadBuffer space(kChunkBytes);
   boltfile::Sha256 hash;
   for (std::uint64_t at = 0; at < body;) {
     if (stop.stop_requested()) return Error{Code::cancelled, "stopped"};

@@ -5,13 +5,15 @@
 
 namespace quorate::wire {
 
-// Flattened: the optional values of the calls inside then stay in registers.
+// Flattened: the optional values of the calls inside then stay in registers. It builds its result
+// from the members, because the CPU stalls on each copy of a whole field that was just written.
 [[gnu::flatten]] std::optional<Reader::Field> Reader::next() {
-  while (auto field = read()) {
-    if (field->type == Type::group_end) return fail();
-    if (field->type != Type::group_begin) return field;
+  while (const auto field = read()) {
+    const auto [number, type, value, bytes] = *field;
+    if (type == Type::group_end) return fail();
+    if (type != Type::group_begin) return Field{number, type, value, bytes};
     has_groups_ = true;
-    if (!skip_group(field->number)) return fail();
+    if (!skip_group(number)) return fail();
   }
   return {};
 }

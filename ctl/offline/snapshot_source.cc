@@ -136,7 +136,7 @@ Status refuse_unreadable(SourceKind kind, const std::string& argument) {
 }
 
 // The one diagnosis of a file that no flag can make readable. A file that cannot be opened passes,
-// because each command reports that in etcd's words.
+// because each command reports that in etcd's words. Those words would deny that a link exists.
 Status refuse_other_content(const std::string& name, const std::string& path) {
   const auto refusal = [&](const std::string& what) { return Error{Code::data_loss, name + what}; };
   const auto file = boltfile::File::open(path);
@@ -148,8 +148,12 @@ Status refuse_other_content(const std::string& name, const std::string& path) {
     if (!lacks("key") || !lacks("meta")) return {};
     return refusal(" is not a snapshot: it is a bbolt database without etcd's buckets");
   }
-  if (file.error().code != Code::data_loss) return {};
   std::error_code ignored;
+  if (file.error().code == Code::not_found && fs::is_symlink(path, ignored)) {
+    return refusal(" is only a link to " + fs::read_symlink(path, ignored).string() +
+                   ", which is missing. Name a file of `snapshot save`");
+  }
+  if (file.error().code != Code::data_loss) return {};
   const std::uint64_t bytes = fs::file_size(path, ignored);
   if (bytes == 0) return refusal(" is empty: check the command that wrote it");
   const std::string head = first_bytes(path, std::min<std::uint64_t>(bytes, kSectorBytes));

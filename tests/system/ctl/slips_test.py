@@ -203,6 +203,12 @@ class WrongSources(SlipCase):
                 self.assertRegex(errors.pop(), f"^Error: x.log.*{diagnosis}")
         self.assertFalse(self.file("default.etcd").exists())
 
+    def test_a_copy_that_is_only_a_link_is_named_as_one(self):
+        self.file("db").symlink_to("../elsewhere/table.db")
+        for command in ("snapshot status db", "snapshot restore db", "get k --from-file db"):
+            self.assertIn("db is only a link to ../elsewhere/table.db, which is missing",
+                          self.line(command, 1).stderr)
+
 
 class SavesAndFlags(SlipCase):
     def test_a_name_that_promises_another_format_gets_a_warning(self):

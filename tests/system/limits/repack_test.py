@@ -19,12 +19,24 @@ VALUE = b64("v" * 360)  # ten rows fill a page
 KEYS_PER_MEGABYTE = 2560
 
 
+def put_together(member, keys, value):
+    """Repeats the transaction if a burst has used up this second's share of a small disk."""
+    def attempt():
+        try:
+            return member.ask("kv/txn", {"success": [
+                {"request_put": {"key": b64(key), "value": value}} for key in keys]})
+        except Wrong as refusal:
+            if "no space on the disk" not in str(refusal):
+                raise
+            return None
+    return wait_for("the disk has space for the puts", attempt)
+
+
 def write(member, numbers):
     """Puts the keys, and compacts."""
     for first in range(0, len(numbers), 128):
-        response = member.ask("kv/txn", {"success": [
-            {"request_put": {"key": b64(f"{number:06}"), "value": VALUE}}
-            for number in numbers[first:first + 128]]})
+        keys = [f"{number:06}" for number in numbers[first:first + 128]]
+        response = put_together(member, keys, VALUE)
     member.ask("kv/compaction", {"revision": response["header"]["revision"], "physical": True})
 
 
@@ -123,7 +135,7 @@ class RepackTest(SmallDiskCase):
         member.forms([member])
         member.start()
         for number in range(24):
-            member.put(f"large/{number}", "v" * MEGABYTE)
+            put_together(member, [f"large/{number}"], b64("v" * MEGABYTE))
         leave_gaps(member, 2)
         write(member, range(0, 2 * KEYS_PER_MEGABYTE, 2))
         snapshot = member.new_connection()

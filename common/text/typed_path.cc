@@ -32,10 +32,12 @@ std::string meant_path(const std::string& typed, std::string_view home_dir) {
   return path;
 }
 
+bool is_in_quotes(std::string_view text) {
+  return text.size() > 1 && text.front() == text.back() && (text[0] == '"' || text[0] == '\'');
+}
+
 std::string_view unexpanded_syntax(std::string_view text) {
-  const bool is_quoted =
-      text.size() > 1 && text.front() == text.back() && (text[0] == '"' || text[0] == '\'');
-  if (is_quoted) return "quotes around it";
+  if (is_in_quotes(text)) return "quotes around it";
   if (has_variable(text)) return "a variable";
   return text.starts_with('~') ? "a ~" : "";
 }

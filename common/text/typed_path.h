@@ -14,6 +14,8 @@ namespace quorate {
 // if there is none.
 [[nodiscard]] std::string_view unexpanded_syntax(std::string_view text);
 
+[[nodiscard]] bool is_in_quotes(std::string_view text);
+
 [[nodiscard]] bool path_exists(const std::string& path);
 
 }  // namespace quorate

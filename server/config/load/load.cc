@@ -10,6 +10,7 @@
 #include "common/log/log_sink.h"
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
+#include "common/text/shell_word.h"
 #include "common/text/typed_path.h"
 #include "server/config/flags/derive.h"
 #include "server/config/flags/environment.h"
@@ -232,8 +233,40 @@ void check_abandoned_default(const MemberConfig& member, const Surroundings& aro
   }
   refuse(fmt::format(
       "releases 0.3 and 0.4 ignored {0} as the first argument, and used {1}, which holds a store. "
-      "Set --data-dir={1} to keep that store, or {0}/ with a final slash to leave it",
-      first, used));
+      "Set --data-dir={2} to keep that store, or {3} with a final slash to leave it",
+      first, used, shell_word(used), shell_word(first + '/')));
+}
+
+// `ETCD_DATA_DIR=data # the fast disk` must not hide the store in "data" behind an empty one. A
+// directory may really have such a name, so without that evidence the value only gets a warning.
+void check_comments(const MemberConfig& member, const Surroundings& around) {
+  const auto examine = [&](const std::string& setting, const std::string& value,
+                           const std::string& suffix, const std::string& by_default) {
+    // Each directory is examined alone, because the other setting may be right.
+    const auto has_data = [&](const std::string& directory) {
+      MemberConfig alone = member;
+      alone.data_dir = directory;
+      alone.wal_dir = setting == "wal-dir" ? directory : "";
+      return around.has_data(alone);
+    };
+    for (const std::string& before : values_before_comment(value)) {
+      std::string meant = by_default;
+      if (!before.empty())
+        meant = meant_path(before + suffix, value_of(around.environment, "HOME"));
+      if (has_data(value + suffix) || !has_data(meant)) continue;
+      refuse(fmt::format(
+          "invalid value {} for --{}: the # and the text after it are part of the value, so the "
+          "server would not use its data in {}. Move the comment to a line of its own",
+          go_quoted(value), setting, go_quoted(meant)));
+    }
+  };
+  const std::string default_dir = member.name + ".etcd";
+  if (member.data_dir == default_dir) {
+    examine("name", member.name, ".etcd", "default.etcd");
+  } else {
+    examine("data-dir", member.data_dir, "", default_dir);
+  }
+  examine("wal-dir", member.wal_dir, "", member.data_dir + "/member/wal");
 }
 
 ImageStart image_start(const std::vector<std::string>& environment) {
@@ -319,6 +352,7 @@ Loaded load(const Surroundings& around, const Clock& clock) {
   fill_defaults(to.config, around.default_host, to.log);
   check_file_descriptors(around.file_descriptors_max, to.log);
   check_abandoned_default(to.config.member, around, to.log);
+  check_comments(to.config.member, around);
   if (!image_data_dir(around.environment).empty()) {
     read_root_password_variable(to, around);
     to.config.member.data_dir = choose_data_dir(to.config.member, around.container,

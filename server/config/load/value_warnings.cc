@@ -70,6 +70,8 @@ class Review {
                           Gravity::refuses_new_member});
     } else if (const auto syntax = unexpanded_syntax(path); !syntax.empty() && !path_exists(path)) {
       warnings.push_back({setting, typed, no_shell(syntax), Gravity::refuses_new_member});
+    } else {
+      look_for_comment(setting, typed);
     }
   }
 
@@ -128,7 +130,16 @@ class Review {
       warn(setting, text, no_shell(syntax));
     } else if (setting != "initial-cluster" && text != trimmed(text)) {
       warn(setting, text, "The surrounding spaces are part of the value. Remove them.");
+    } else {
+      look_for_comment(setting, text);
     }
+  }
+
+  void look_for_comment(const std::string& setting, const std::string& text) {
+    if (values_before_comment(text).empty()) return;
+    warn(setting, text,
+         "The # and the text after it are part of the value. If that is a comment, move it to a "
+         "line of its own.");
   }
 
   void look_at_number(const ServerFlag& flag, const std::string& typed) {
@@ -177,6 +188,21 @@ std::vector<ValueWarning> review_values(const FlagSet& flags, Config& config,
     if (is_read_on_demand(warning.setting)) warning.gravity = Gravity::warning;
   }
   return std::move(review.warnings);
+}
+
+// After a closing quote, systemd drops the spaces: `"a" # disk` gives `a# disk`.
+std::vector<std::string> values_before_comment(std::string_view text) {
+  const auto is_blank = [](char c) { return c == ' ' || c == '\t'; };
+  std::vector<std::string> values;
+  for (auto at = text.find('#'); at != std::string_view::npos; at = text.find('#', at + 1)) {
+    const bool is_apart =
+        (at > 0 && is_blank(text[at - 1])) || (at + 1 < text.size() && is_blank(text[at + 1]));
+    if (!is_apart) continue;
+    std::string_view value = trimmed(text.substr(0, at));
+    if (is_in_quotes(value)) value = value.substr(1, value.size() - 2);
+    values.emplace_back(value);
+  }
+  return values;
 }
 
 }  // namespace quorate::config

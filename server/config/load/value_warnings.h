@@ -28,4 +28,8 @@ struct ValueWarning {
 [[nodiscard]] std::vector<ValueWarning> review_values(const FlagSet& flags, Config& config,
                                                       std::string_view home_dir);
 
+// systemd and `docker --env-file` keep a comment that follows a value. Returns the value before
+// each place at which a comment may begin, without its quotes: "a" for `"a" # the fast disk`.
+[[nodiscard]] std::vector<std::string> values_before_comment(std::string_view text);
+
 }  // namespace quorate::config

@@ -99,6 +99,50 @@ class CommandLine(CtlCase):
         self.assertEqual(self.succeeds(url, "--v2", "get", "k").stdout, "v\n")
 
 
+class Comments(MemberCase):
+    """systemd and `docker --env-file` keep a comment that follows a value."""
+
+    WARNING = "The # and the text after it are part of the value"
+
+    def with_variables(self, **variables):
+        """A member that gets its name and its directories only from the variables."""
+        member = self.member("a")
+        program, _name, _directory, *flags = member.command()
+        member.command = lambda: ["env", "-C", self.directory, os.path.abspath(program), *flags]
+        member.environment = variables
+        return member
+
+    def test_a_comment_does_not_hide_the_data_behind_an_empty_directory(self):
+        for number, (variable, value, more) in enumerate((
+                ("ETCD_DATA_DIR", "data", {}),
+                ("ETCD_DATA_DIR", "disk #1", {"ETCD_WAL_DIR": "wal1"}),
+                ("ETCD_DATA_DIR", "", {}),
+                ("ETCD_WAL_DIR", "wal", {"ETCD_DATA_DIR": "data2"}),
+                ("ETCD_WAL_DIR", "", {"ETCD_DATA_DIR": "data3"}),
+                ("ETCD_NAME", "m1", {}))):
+            with self.subTest(number):
+                member = self.with_variables(**{variable: value}, **more).start()
+                member.stop()
+                files = sorted(os.listdir(self.directory))
+                for form in ("{} # the fast disk", "{}\t#fast\r", '"{}" # fast', "{}# fast"):
+                    member.environment[variable] = form.format(value or " ")
+                    if value or form.startswith("{} "):
+                        self.assertIn("Move the comment", self.refusal(member))
+                self.assertEqual(sorted(os.listdir(self.directory)), files)
+
+    def test_a_directory_may_really_have_such_a_name(self):
+        odd = self.with_variables(ETCD_DATA_DIR="data # 2", ETCD_BACKUP_DIR="backups # nfs").start()
+        odd.put("k", "v")
+        odd.stop()
+        self.assertEqual(odd.log().count(self.WARNING), 2)
+        plain = self.with_variables(ETCD_DATA_DIR="data").start()
+        plain.stop()
+        self.assertEqual(odd.start().get("k"), "v")
+        odd.stop()
+        self.with_variables(ETCD_DATA_DIR="data#3").start().stop()
+        self.assertEqual(odd.log().count(self.WARNING), 4)
+
+
 class Repeating(CtlCase):
     def endpoint(self, status):
         """Starts a server that responds to each request with `status`, or hangs up if that is

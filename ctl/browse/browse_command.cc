@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "common/json/reader.h"
+#include "common/pack/age_keys.h"
 #include "common/text/clean_path.h"
 #include "common/text/shell_word.h"
 #include "common/text/url_escape.h"
@@ -109,17 +110,23 @@ void Run::end_changes(const Coverage& coverage, std::int64_t oldest, JsonList& j
     hint(fmt::format("The backups end with revision {}.", coverage.last_revision));
 }
 
-std::string Run::command(const std::string& words) const {
-  std::string line = program + ' ' + words;
+std::string Run::command(const std::string& words, const std::vector<std::string>& args) const {
+  return shell_command(program + ' ' + words, args, backup_flags());
+}
+
+std::string Run::backup_flags(const std::string& history) const {
+  std::string line;
   if (!sources.backup) return line;
   const auto add = [&](const char* flag, const std::string& value) {
     if (!value.empty()) line += fmt::format(" --{} {}", flag, shell_word(value));
   };
   const offline::ReaderOptions& options = sources.backup->reader().options();
   add("from-file", options.argument);
-  add("history", options.history);
+  add("history", history.empty() ? options.history : history);
   add("source-wal-dir", options.source.wal_dir);
-  for (const std::string& file : options.source.identity_files) add("identity", file);
+  for (const std::string& file : options.source.identity_files) {
+    if (!pack::has_secret_key(file)) add("identity", file);
+  }
   if (options.source.skips_hash_check) line += " --skip-hash-check";
   return line;
 }

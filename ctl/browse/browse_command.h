@@ -42,8 +42,11 @@ struct Run {
   // the list lacks, and completes `json` in that format.
   void end_changes(const Coverage& coverage, std::int64_t oldest, JsonList& json) const;
   void warn_of_neighbour(const std::string& prefix, const std::string& key) const;
-  // A command line of this program for a message: "quoratectl WORDS", with any --from-file.
-  [[nodiscard]] std::string command(const std::string& words) const;
+  // A command line of this program for a message: "quoratectl WORDS ARGS", with any --from-file.
+  [[nodiscard]] std::string command(const std::string& words,
+                                    const std::vector<std::string>& args = {}) const;
+  // The flags that name the backup, each after a space. `history` replaces the user's choice.
+  [[nodiscard]] std::string backup_flags(const std::string& history = {}) const;
 };
 
 class BrowseCommand : public v3::ClientCommand {

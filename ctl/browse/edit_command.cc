@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
-#include "common/text/shell_word.h"
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
 #include "ctl/browse/draft.h"
@@ -18,9 +17,8 @@ Error not_saved(const Error& cause) {
 }
 
 Error edit_conflict(const Run& run, const std::string& key) {
-  return not_saved(
-      {Code::aborted, fmt::format("{} has changed in the meantime; see {}", Style{}.key(key),
-                                  run.command("history " + shell_word(key)))});
+  return not_saved({Code::aborted, fmt::format("{} has changed in the meantime; see {}",
+                                               Style{}.key(key), run.command("history", {key}))});
 }
 
 // Returns the revision of the put. `original` has mod_revision 0 for a new key.

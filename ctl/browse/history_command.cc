@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
-#include "common/text/shell_word.h"
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
 #include "ctl/browse/text/line_diff.h"
@@ -181,9 +180,9 @@ class History final : public BrowseCommand {
     printer.flush();
     if (!read) return read.error();
     if (is_empty && (has_backup() || !run.style.is_json)) {
-      run.report_empty("The key " + go_quoted(args[0]) +
-                       " has no history. For the changes in a folder: " +
-                       run.command("log " + shell_word(args[0])));
+      run.report_empty(
+          "The key " + go_quoted(args[0]) +
+          " has no history. For the changes in a folder: " + run.command("log", {args[0]}));
     }
     if (has_users && !shows_user && !run.style.is_json)
       run.hint("Add --show-user to see who made the changes.");

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
-#include "common/text/shell_word.h"
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
 #include "ctl/browse/tree_drawing.h"
@@ -181,7 +180,7 @@ class ListCommand : public BrowseCommand {
       return Error{Code::not_found,
                    fmt::format("only the v2 API has keys at {}. Set ETCDCTL_API=2, or run: {}",
                                go_quoted(typed.empty() ? "/" : typed),
-                               run.command("--v2 ls " + shell_word(typed.empty() ? "/" : typed)))};
+                               run.command("--v2 ls", {typed.empty() ? "/" : typed}))};
     }
     printer.end(view.revision);
     run.source().warn_of_hidden_keys(pattern.prefix(), run.context.err());
@@ -198,11 +197,10 @@ class ListCommand : public BrowseCommand {
     const auto has_other = has_keys(view, prefix);
     if (!has_other || !*has_other) {
       if (has_wildcard(typed)) return text;
-      return text + " To look for deleted keys: " + run.command("log " + shell_word(typed));
+      return text + " To look for deleted keys: " + run.command("log", {typed});
     }
     return fmt::format("{} Try it {} the leading slash: {}", text,
-                       typed[0] == '/' ? "without" : "with",
-                       run.command(name() + ' ' + shell_word(other)));
+                       typed[0] == '/' ? "without" : "with", run.command(name(), {other}));
   }
 
   bool is_long_ = false;

@@ -26,6 +26,7 @@ ctl_browse_lib = static_library(
   'text/shown.cc',
   'tree_drawing.cc',
   'undo_command.cc',
+  'undo_line.cc',
   include_directories : root_inc,
   cpp_args : cold_args,
   dependencies : [ctl_offline_dep, ctl_v3_dep, fmt_dep],

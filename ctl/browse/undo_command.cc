@@ -15,6 +15,7 @@
 #include "ctl/browse/read/comparison.h"
 #include "ctl/browse/read/cursor.h"
 #include "ctl/browse/read/past_watch.h"
+#include "ctl/browse/undo_line.h"
 #include "ctl/shell/text/pattern.h"
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client/kube_objects.h"
@@ -29,6 +30,10 @@ struct UndoOptions {
   std::int64_t revision = 0;
   std::optional<std::chrono::sys_seconds> time;  // that the revision stands for
   std::optional<Pattern> pattern;                // selects among the keys of the scope
+  // These commands name the revision. At a later run, "10m" would mean a later state, which may
+  // include the mistake. The same holds for "02:14" on the next day, and for a replaced backup.
+  std::string command;
+  std::string dry_run_command;
   bool is_dry_run = false;
   bool is_confirmed = false;
   bool ignores_gone_leases = false;
@@ -86,10 +91,15 @@ class Undoing {
     if (!done) done = Error{done.error().code, done.error().message + kNothingChanged};
     if (done && !options_.is_dry_run && writes() > 0) done = confirm_and_write();
     if (run_.style.is_json) end_json();
+    if (done && options_.is_dry_run && options_.time && writes() > 0) {
+      words_.flush();
+      run_.hint("To restore this state, run:\n  " + options_.command);
+    }
     if (!done || options_.is_dry_run || (done_ == writes() && skips_ == 0)) return done;
-    return Error{Code::aborted,
-                 fmt::format("{} of {} not restored. The same command with --dry-run lists them",
-                             writes() + skips_ - done_, counted(writes() + skips_, "key"))};
+    return Error{
+        Code::aborted,
+        fmt::format("{} of {} not restored. To list them, run:\n  {}", writes() + skips_ - done_,
+                    counted(writes() + skips_, "key"), options_.dry_run_command)};
   }
 
  private:
@@ -292,8 +302,8 @@ class Undoing {
     if (!written) {
       return Error{
           written.error().code,
-          fmt::format("{}. At least {} of {} were restored. Run the command again to continue",
-                      written.error().message, done_, counted(writes(), "key"))};
+          fmt::format("{}.\nAt least {} of {} were restored. To continue, run:\n  {}",
+                      written.error().message, done_, counted(writes(), "key"), options_.command)};
     }
     return {};
   }
@@ -349,8 +359,9 @@ class Undo final : public BrowseCommand {
              .description =
                  "Gives the keys that begin with <prefix> the values that they had at a revision, "
                  "and deletes\nthose that did not exist then. Shows the plan and asks first. A key "
-                 "that somebody else changes\nin the meantime is named and left as it is. The "
-                 "command can be run again.\n\n"
+                 "that somebody else changes\nin the meantime is named and left as it is. After an "
+                 "interruption, continue with --to-revision:\na relative time would then mean a "
+                 "later state.\n\n"
                  "With --from-file, the old keys come from a backup, which is verified before the "
                  "first write. A\n"
                  "backup directory or a bucket also needs a revision or a time. The command "
@@ -428,7 +439,23 @@ class Undo final : public BrowseCommand {
     options_.time = time_.time();
     const auto newest = run.store().readable_revision(0, scope.prefix);
     if (!newest) return newest.error();
+    UndoWords words{repeated_flags(run), args};
+    options_.command = undo_line(run.context, root(), options_.revision, words);
+    words.flags += " --dry-run";
+    options_.dry_run_command = undo_line(run.context, root(), options_.revision, words);
     return Undoing{run, options_, *newest}.undo(scope);
+  }
+
+  // Several histories of a backup may have the same revision, so the flags name the chosen one.
+  [[nodiscard]] std::string repeated_flags(const Run& run) const {
+    std::string text;
+    if (has_backup()) text = run.backup_flags(run.sources.backup->state().facts().history);
+    for (const Flag& flag : own_flags()) {
+      if (flag.is_bool() && flag.text() == "true" && flag.name != "dry-run") {
+        text += " --" + flag.name;
+      }
+    }
+    return text;
   }
 
   UndoOptions options_;

@@ -71,6 +71,7 @@ class Copying {
   [[nodiscard]] std::string named_keys(std::int64_t count) const;
   Status check_plan();
   std::string prefix_advice();
+  [[nodiscard]] const char* rerun_warning() const;
   Status check_largest();
   Result<StepResult> write_at_once();
   Status write_in_steps();
@@ -164,11 +165,17 @@ std::string Copying::prefix_advice() {
     return name.ends_with('/') ? name : name + '/';
   };
   if (has_keys(folder(options_.from))) {
-    return fmt::format(". For the folder, add --prefix, as in `{} --prefix {} {}`",
-                       options_.is_move ? "mv" : "cp", shell_word(folder(options_.from)),
-                       shell_word(folder(options_.to)));
+    return fmt::format(". For the folder, add --prefix, as in `{}`",
+                       shell_command(options_.is_move ? "mv --prefix" : "cp --prefix",
+                                     {folder(options_.from), folder(options_.to)}));
   }
   return has_keys(options_.from) ? ". For all keys that begin with it, add --prefix" : "";
+}
+
+// A run keeps the values that others write during it. The next run cannot tell them from old ones.
+const char* Copying::rerun_warning() const {
+  if (!options_.overwrites) return "";
+  return ", but --overwrite then also replaces newer values at the destination";
 }
 
 // A plain put takes a slightly larger value than a transaction, but could replace another's write.
@@ -239,10 +246,11 @@ Result<StepResult> Copying::write_at_once() {
     if (result == StepResult::too_large) continue;
     if (result) return *result;
     if (!v3::is_outcome_unknown(response.error())) return nothing_changed(response.error());
-    return Error{response.error().code,
-                 fmt::format("{}. The outcome is unknown: either all keys are {}, or none. It is "
-                             "safe to run the command again",
-                             response.error().message, words_.done)};
+    return Error{
+        response.error().code,
+        fmt::format("{}.\nThe outcome is unknown: either all keys are {}, or none. You can "
+                    "run the command again{}",
+                    response.error().message, words_.done, rerun_warning())};
   }
   return StepResult::too_large;
 }
@@ -250,10 +258,11 @@ Result<StepResult> Copying::write_at_once() {
 Status Copying::write_in_steps() {
   if (const Status checked = check_largest(); !checked) return nothing_changed(checked.error());
   run_.context.err() << fmt::format(
-      "{} {} in steps, because {}. If this is interrupted, run it again.\n", words_.activity,
+      "{} {} in steps, because {}. If this is interrupted, run it again{}.\n", words_.activity,
       counted(plan_->counts().writes(), "key"),
       plan_->separates_objects() ? "each Kubernetes object needs its own revision"
-                                 : "they do not fit one transaction");
+                                 : "they do not fit one transaction",
+      rerun_warning());
   Status written = options_.is_move ? move_in_passes() : carry_out();
   progress_.clear();
   if (written && changed_ > 0) {
@@ -264,9 +273,9 @@ Status Copying::write_in_steps() {
   }
   if (!written) {
     return Error{written.error().code,
-                 fmt::format("{}. At least {} {} {}. Run the command again to continue",
+                 fmt::format("{}.\nAt least {} {} {}. Run the command again to continue{}",
                              written.error().message, counted(done_, "key"),
-                             done_ == 1 ? "was" : "were", words_.done)};
+                             done_ == 1 ? "was" : "were", words_.done, rerun_warning())};
   }
   print_sum(false);
   return {};

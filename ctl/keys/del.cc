@@ -6,11 +6,12 @@
 #include "common/json/writer.h"
 #include "common/text/go_text.h"
 #include "ctl/browse/browse_command.h"
+#include "ctl/browse/undo_line.h"
 #include "ctl/keys/commands.h"
 #include "ctl/keys/condition.h"
 #include "ctl/keys/matches.h"
 #include "ctl/keys/page_output.h"
-#include "ctl/keys/undo_note.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/shell/text/text.h"
 #include "ctl/v3/client/kube_objects.h"
 #include "ctl/v3/client/range_reader.h"
@@ -22,6 +23,11 @@
 
 namespace quorate::ctl::keys {
 namespace {
+
+struct Deletion {
+  std::int64_t count = 0;
+  std::int64_t revision_before = 0;
+};
 
 // What the key of a request is.
 enum class Selector : bool { range, pattern };
@@ -324,14 +330,13 @@ class Del final : public v3::ClientCommand {
       if (!client) return client.error();
       MatchDeletion matches{context, **client, request};
       auto count = matches.run();
-      note_undo(context, root(), matches.deletion(), selection(args));
+      note_undo(context, matches.deletion(), args);
       return count;
     }
     const auto response = context.ask(rpc::kDeleteRange, request);
     if (!response) return response.error();
     const auto printed = context.printer().del(*response);
-    note_undo(context, root(), {response->deleted(), response->header().revision() - 1},
-              selection(args));
+    note_undo(context, {response->deleted(), response->header().revision() - 1}, args);
     if (!printed) return printed.error();
     return response->deleted();
   }
@@ -363,11 +368,22 @@ class Del final : public v3::ClientCommand {
     return deleted.deleted();
   }
 
-  [[nodiscard]] UndoSelection selection(const std::vector<std::string>& args) const {
-    if (args[0].empty()) return {"--all", {}};
-    if (is_pattern_) return {"--pattern", args};
-    if (del_.from_key) return {"--from-key", args};
-    return {del_.prefix ? "" : "--range", args};
+  // Tells a person at a terminal how to get the keys back, if several are gone.
+  void note_undo(v3::Context& context, const Deletion& deletion,
+                 const std::vector<std::string>& args) {
+    if (deletion.count < 2 || !wants_notes(context.err())) return;
+    context.err() << fmt::format(
+        "Deleted {} keys. Revision {} has them until a compaction. To restore them:\n  {}\n",
+        deletion.count, deletion.revision_before,
+        browse::undo_line(context, root(), deletion.revision_before, selection(args)));
+  }
+
+  // What `undo` needs to select the same keys.
+  [[nodiscard]] browse::UndoWords selection(const std::vector<std::string>& args) const {
+    if (args[0].empty()) return {" --all", {}};
+    if (is_pattern_) return {" --pattern", args};
+    if (del_.from_key) return {" --from-key", args};
+    return {del_.prefix ? "" : " --range", args};
   }
 
   v3::DelFlags del_;

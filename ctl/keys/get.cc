@@ -310,10 +310,10 @@ bool Get::hint_at_prefix(v3::Context& context, v3::Client& client, pb::RangeRequ
       client.call(rpc::kRange, request, std::chrono::steady_clock::now() + std::chrono::seconds{1});
   if (!below || below->count() == 0) return false;
   context.err() << fmt::format(
-      "No key is named {0}, but {1} with it. Try:\n  {2} get --prefix {0}\n  {2} ls {0}\n",
-      shell_word(request.key()),
+      "No key is named {}, but {} with it. Try:\n  {}\n  {}\n", shell_word(request.key()),
       below->count() == 1 ? "one key begins" : fmt::format("{} keys begin", below->count()),
-      root().name());
+      shell_command(root().name() + " get --prefix", {request.key()}),
+      shell_command(root().name() + " ls", {request.key()}));
   return true;
 }
 
@@ -321,8 +321,8 @@ void Get::hint_at_v2(v3::Context& context, v3::Client& client, const pb::RangeRe
   const std::string path = request.range_end() == v3::kOpenRangeEnd ? "/" : request.key();
   if (request.revision() != 0 || !browse::has_v2_keys(context, client, path)) return;
   context.err() << fmt::format(
-      "Only the v2 API has keys at {}. Set ETCDCTL_API=2, or run: {} --v2 {} {}\n", go_quoted(path),
-      root().name(), get_.prefix ? "ls" : "get", shell_word(path));
+      "Only the v2 API has keys at {}. Set ETCDCTL_API=2, or run: {}\n", go_quoted(path),
+      shell_command(root().name() + (get_.prefix ? " --v2 ls" : " --v2 get"), {path}));
 }
 
 // Merges the messages of a streamed response. Keys and values come in order, and the last message

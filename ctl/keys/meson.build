@@ -13,7 +13,6 @@ ctl_keys_lib = static_library(
   'put.cc',
   'read_progress.cc',
   'snapshot_commands.cc',
-  'undo_note.cc',
   include_directories : root_inc,
   cpp_args : cold_args,
   dependencies : [ctl_browse_dep, fmt_dep],

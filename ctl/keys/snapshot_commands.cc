@@ -25,8 +25,9 @@ Outcome<> load_keys(browse::BackupSource& backup, const browse::Scope& scope,
                     const offline::StateQuery& query) {
   const auto loaded = backup.load(scope, query);
   if (loaded) return {};
-  const std::string advice = "`snapshot ls " + backup.reader().options().argument +
-                             " -w json` lists the snapshots, times and revisions.\n";
+  const std::string advice =
+      '`' + shell_command("snapshot ls", {backup.reader().options().argument}, " -w json") +
+      "` lists the snapshots, times and revisions.\n";
   return Failure{kExitError, loaded.error().message, backup.reader().is_folder() ? advice : ""};
 }
 
@@ -82,10 +83,8 @@ class SnapshotLs final : public Command {
     for (const std::string& file : options_.source.identity_files) {
       flags += " --identity " + shell_word(file);
     }
-    const std::string word = shell_word(prefix);
     return {kExitError, folder + " is a directory of backups. To list its keys, run:",
-            "  quoratectl ls" +
-                (prefix.starts_with('-') ? flags + " -- " + word : ' ' + word + flags) + '\n'};
+            shell_command("  quoratectl ls", {prefix}, flags) + '\n'};
   }
 
   Outcome<> print_names(const browse::BackupSource& backup, v3::pb::RangeRequest request,

@@ -219,13 +219,16 @@ void SnapshotRestore::print_result(std::ostream& out) const {
 
 void SnapshotRestore::print_next_step(const std::string& source, std::ostream& err) const {
   const bool has_others = membership::parse_initial_cluster(initial_cluster_)->size() > 1;
+  // For the next member, a relative time or the newest state would be another state.
+  const std::string others =
+      fmt::format("Restore the other members too{}. Then start this one like this",
+                  plan_ ? ", and select the state with --point " + backup::point_of(*plan_) : "");
   err << fmt::format(
       "\nRestored revision {} of {}{} into {}.\n{}, and add your other flags:\n  {}\n",
       restored_.value(), source == "-" ? "standard input" : shell_word(source),
       plan_ ? ", as of " + local_time(plan_->end.time) + "," : "",
       shell_word(place().root.string()),
-      has_others ? "Restore the other members too. Then start this one like this"
-                 : "Stop any server that it replaces. Then start it like this",
+      has_others ? others : "Stop any server that it replaces. Then start it like this",
       start_command());
 }
 

@@ -17,6 +17,7 @@
 #include "common/pack/unpacker.h"
 #include "common/s3/client.h"
 #include "common/text/go_text.h"
+#include "common/text/shell_word.h"
 #include "ctl/offline/bucket_backups.h"
 #include "ctl/offline/wrapped_snapshot.h"
 #include "ctl/shell/io/interruption.h"
@@ -114,9 +115,9 @@ Status refuse_unreadable(SourceKind kind, const std::string& argument) {
   if (!is_folder) return is_folder.error();
   if (*is_folder) {
     return Error{Code::invalid_argument,
-                 fmt::format("{0} is a directory of backups: name one of its snapshots, or restore "
-                             "it first. `snapshot ls {0} -w json` names the snapshots",
-                             argument)};
+                 fmt::format("{} is a directory of backups: name one of its snapshots, or restore "
+                             "it first. `{}` names the snapshots",
+                             argument, shell_command("snapshot ls", {argument}, " -w json"))};
   }
   if (kind != SourceKind::other_directory) {
     if (kind == SourceKind::file || ::access("/proc/self/fd", X_OK) == 0) return {};

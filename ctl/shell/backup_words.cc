@@ -67,12 +67,12 @@ void warn_of_unread_backup(const cli::Command& command, const cli::Words& args, 
 std::string command_for_snapshot(const cli::Command& command, const cli::Words& words,
                                  const std::string& file) {
   const cli::Respelled line = cli::respell(command, words);
-  std::string args;
+  cli::Words args;
   std::string flags;
   std::string notes;
   for (const std::string& word : line.words) {
     if (word.starts_with('=')) {
-      args += ' ' + shell_word(args.empty() && takes_backup_first(command) ? file : word.substr(1));
+      args.push_back(args.empty() && takes_backup_first(command) ? file : word.substr(1));
     } else if (word.starts_with("--")) {
       const auto [form, marked] = cli::unmark(word);
       const auto flag = command.find_flag(form);
@@ -84,8 +84,7 @@ std::string command_for_snapshot(const cli::Command& command, const cli::Words& 
       }
     }
   }
-  return "  " + command.path() + (line.separator ? flags + " --" + args : args + flags) + '\n' +
-         notes;
+  return shell_command("  " + command.path(), args, flags) + '\n' + notes;
 }
 
 }  // namespace quorate::ctl

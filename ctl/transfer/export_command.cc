@@ -221,9 +221,9 @@ void report_empty_export(const ExportPlan& plan, const ExportCounts& counts, std
   std::error_code ignored;
   err << "The first argument is a prefix. "
       << (std::filesystem::exists(plan.prefix, ignored)
-              ? "To read a backup, write: --from-file "
-              : "To write all keys to a file, run: export '' ")
-      << shell_word(plan.prefix) << '\n';
+              ? "To read a backup, write: --from-file " + shell_word(plan.prefix)
+              : "To write all keys to a file, run: " + shell_command("export ''", {plan.prefix}))
+      << '\n';
 }
 
 void warn_of_dropped_settings(const std::string& path, const ExportPlan& plan,

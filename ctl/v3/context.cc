@@ -57,7 +57,8 @@ Outcome<> ClientCommand::run(Invocation& invocation, const std::vector<std::stri
   const std::string cause = config ? find_cause(context.loop(), *config) : "";
   if (cause.empty()) return done;
   Failure failure = done.error();
-  failure.text = cause;
+  // Further lines say which part of the work is done, and how to continue.
+  failure.text.replace(0, failure.text.find('\n'), cause);
   failure.after += "`" + top->name() + " status` says what to do.\n";
   return failure;
 }

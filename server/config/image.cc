@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "common/text/shell_word.h"
 #include "server/config/config_error.h"
 
 namespace quorate::config {
@@ -135,10 +136,11 @@ void check_new_store(const MemberConfig& member, const Path& own, const Path& ch
     refuse(
         fmt::format("a volume holds a store in {0}, but the image's preset for ETCD_DATA_DIR would "
                     "create an empty one in {1}. Set ETCD_DATA_DIR={2} to use {3}. For a new "
-                    "store, pass --data-dir={1}{4}",
+                    "store, pass --data-dir={5}{4}",
                     fmt::join(stores, " and in "), chosen.string(), value,
                     stores.size() == 1 ? "the existing store" : "the first",
-                    has_script ? " and set ETCD_DATA_DIR to the empty string" : ""));
+                    has_script ? " and set ETCD_DATA_DIR to the empty string" : "",
+                    shell_word(chosen.string())));
   }
   if (chosen == own && !found.volumes.empty()) {
     log.warn("the new store is in the image's preset directory, not in the mounted volume",
@@ -158,10 +160,10 @@ std::string choose_data_dir(const MemberConfig& member, const Container& contain
   const FoundDirs found = find_former_dirs(member, container);
   std::vector<std::string> dirs = found.stores.empty() && may_change ? found.volumes : found.stores;
   if (own_store != DirFacts::Store::present && !found.strays.empty()) {
-    refuse(
-        fmt::format("the volume at {0} seems to hold a store, but no setting names it. Add "
-                    "--data-dir={0} to use it, or --data-dir={1} for a new store",
-                    found.strays.front(), member.data_dir));
+    refuse(fmt::format(
+        "the volume at {0} seems to hold a store, but no setting names it. Add "
+        "--data-dir={1} to use it, or --data-dir={2} for a new store",
+        found.strays.front(), shell_word(found.strays.front()), shell_word(member.data_dir)));
   }
   dirs.insert(dirs.end(), found.strays.begin(), found.strays.end());
   Path chosen = own;
@@ -179,11 +181,11 @@ std::string choose_data_dir(const MemberConfig& member, const Container& contain
     check_new_store(member, own, chosen, found, container, start, log);
   }
   const bool may_be_unrelated = member.is_data_dir_preset && chosen != own && found.stores.empty();
-  refuse_unwritable(
-      chosen, container,
-      may_be_unrelated
-          ? ". If that volume is not meant for the store, add --data-dir=" + member.data_dir
-          : "");
+  refuse_unwritable(chosen, container,
+                    may_be_unrelated
+                        ? ". If that volume is not meant for the store, add --data-dir=" +
+                              shell_word(member.data_dir)
+                        : "");
   if (!member.wal_dir.empty()) refuse_unwritable(container.working_dir / member.wal_dir, container);
   std::erase_if(dirs, [&](const Path& dir) { return dir / "" == chosen / ""; });
   if (!dirs.empty()) {

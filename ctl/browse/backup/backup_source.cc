@@ -143,8 +143,8 @@ void BackupSource::hint_at_v2() const {
   const std::string path = v2_path_of(scope_);
   err_ << "Warning: only the v2 API has keys at " << go_quoted(path)
        << ", and it cannot read a backup. Run `snapshot restore`, and start a server on the new "
-          "directory. Then set ETCDCTL_API=2, or run: quoratectl --v2 ls "
-       << shell_word(path) << '\n';
+          "directory. Then set ETCDCTL_API=2, or run: "
+       << shell_command("quoratectl --v2 ls", {std::string{path}}) << '\n';
 }
 
 Result<std::int64_t> BackupSource::select(const Scope& scope, const v3::TimeFlag& time,

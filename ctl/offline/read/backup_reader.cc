@@ -131,6 +131,7 @@ Result<PlannedState> StateReading::plan(const backup::Wanted& wanted) {
 Status StateReading::read_plan(const backup::RestorePlan& plan) {
   facts_.revision = plan.end.revision.value();
   facts_.compacted = plan.compacted.value();
+  facts_.history = plan.base.origin.history;
   const backup::ArchivedChanges changes{plan};
   scan_.expect(changes.bytes());
   if (Status read = read_snapshot(plan.base.path.string(), 0); !read) return read;

@@ -55,6 +55,7 @@ struct StateFacts {
   std::int64_t time = 0;                               // at which the store had this state
   std::int64_t file_time = 0;                          // at which a single file was last modified
   std::uint64_t cluster = 0;                           // 0: unknown
+  std::string history;                                 // only for a state from a folder
   std::map<std::int64_t, std::int64_t> lease_seconds;  // the TTLs that a restore would give
   Descriptor snapshot;                                 // for BackupRow::offset
 };

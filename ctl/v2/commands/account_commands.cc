@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "common/text/shell_word.h"
 #include "ctl/shell/typed_values.h"
 #include "ctl/v2/accounts.h"
 #include "ctl/v2/commands/commands.h"
@@ -162,7 +163,7 @@ std::string pattern_error(const Options& options) {
   const std::string path = options.text("path");
   if (path.empty()) return "No path specified; please use `--path`";
   if (clean_path(path) != path) {
-    return fmt::format("Not canonical path; please use `--path={}`", clean_path(path));
+    return fmt::format("Not canonical path; please use `--path={}`", shell_word(clean_path(path)));
   }
   const int kinds = int{options.boolean("read")} + int{options.boolean("write")} +
                     int{options.boolean("readwrite")};

@@ -13,6 +13,7 @@
 #include <fmt/ranges.h>
 
 #include "common/client/errors.h"
+#include "common/text/comma_list.h"
 #include "common/text/shell_word.h"
 #include "common/text/url.h"
 #include "ctl/shell/text/go_number.h"
@@ -293,7 +294,7 @@ void Replacer::explain_join() {
         "Waiting for {0} to join. Start it with its own addresses, an empty data directory and\n"
         "  quorate --name {0} --join {1}{2} \\\n"
         "    --listen-client-urls http://ADDRESS:2379 --listen-peer-urls http://ADDRESS:2380",
-        fresh, fmt::join(contacts_.best()->client->config().endpoints, ","),
+        fresh, shell_word(join_commas(contacts_.best()->client->config().endpoints)),
         token.empty() ? "" : " --initial-cluster-token " + shell_word(token)));
     if (token.empty()) say("If the other members have an --initial-cluster-token, add that too.");
   }

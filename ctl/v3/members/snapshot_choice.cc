@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "common/text/shell_word.h"
 #include "ctl/v3/client/error_text.h"
 
 namespace quorate::ctl::v3 {
@@ -28,8 +29,9 @@ Failure no_current_member(const std::vector<Freshness>& members) {
     failure.text = "no connection to any member. Check --endpoints";
     return failure;
   }
-  failure.after += fmt::format(
-      "To rescue data that may be stale, save from one member: --endpoints={}\n", best.endpoint);
+  failure.after +=
+      fmt::format("To rescue data that may be stale, save from one member: --endpoints={}\n",
+                  shell_word(best.endpoint));
   if (!best.status) {
     failure.after +=
         "A login with a password needs a quorum. Without one, stop a member and give its data "

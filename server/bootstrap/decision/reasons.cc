@@ -5,6 +5,7 @@
 
 #include "common/ensure.h"
 #include "common/text/hex.h"
+#include "common/text/shell_word.h"
 
 namespace quorate::bootstrap::reasons {
 namespace {
@@ -115,7 +116,8 @@ std::string moved(const Scene& scene) {
   return origin(scene) +
          ", but this machine has a different name and peer URL. If it is a clone, " +
          how_to_join(scene) + ". If the member has moved here, run " + how_to_update(scene) +
-         ". If the other members have no quorum, first start with --name=" + listed(scene).name;
+         ". If the other members have no quorum, first start with --name=" +
+         shell_word(listed(scene).name);
 }
 
 std::string removed(const Scene& scene) {

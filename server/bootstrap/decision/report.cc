@@ -5,6 +5,7 @@
 
 #include "common/text/comma_list.h"
 #include "common/text/hex.h"
+#include "common/text/shell_word.h"
 #include "server/membership/ids.h"
 
 namespace quorate::bootstrap {
@@ -65,7 +66,7 @@ std::string described(const membership::Member& member) {
 
 std::string update_command(MemberId member, const std::vector<Url>& peer_urls) {
   return "`quoratectl member update " + to_hex(member) +
-         " --peer-urls=" + join_commas(url_texts(peer_urls)) + "`";
+         " --peer-urls=" + shell_word(join_commas(url_texts(peer_urls))) + "`";
 }
 
 std::string described(const std::vector<Unreachable>& unreachable) {

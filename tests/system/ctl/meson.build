@@ -31,6 +31,14 @@ foreach name : ['copy', 'decode', 'edit', 'list', 'objects', 'past', 'pattern', 
   endforeach
 endforeach
 
+test(
+  'ctl_browse_advice',
+  python,
+  args : ['-B', files('browse/advice_test.py'), '--ctl', quoratectl, '--server', quorate],
+  suite : 'slow',
+  timeout : 300,
+)
+
 # Without --server, these tests start etcd.
 foreach name : ['condition', 'export', 'import', 'key_flags']
   foreach suffix, server : {'' : ['--server', quorate], '_etcd' : []}

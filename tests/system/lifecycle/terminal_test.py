@@ -4,6 +4,7 @@ import json
 import os
 import re
 import subprocess
+import time
 
 from support.cases.cluster_case import Terminal
 from support.cases.member_case import MemberCase, main
@@ -81,10 +82,48 @@ class TerminalTest(MemberCase):
 
         said = self.on_terminal(os.path.abspath(CTL), *restore, "--data-dir=my data").finish()
         self.assertIn(f'Restored revision {revision} of backup.db into "my data".', said)
+        said = self.on_terminal(os.path.abspath(CTL), *restore,
+                                "--data-dir=wide\u3000no\u00a0break\ttab").finish()
         command = f"exec {said.splitlines()[-1]} --listen-client-urls={member.url}"
         self.ready_lines("sh", "-c", f"{command} --advertise-client-urls={member.url}",
                          PATH=f"{os.path.dirname(os.path.abspath(self.program))}:/usr/bin:/bin")
         self.assertEqual(run_ctl(endpoints(member), "get", "key", "--raw").stdout, "value")
+
+    def test_advice_after_a_time_names_the_state_of_the_backups(self):
+        member = self.single(f"--backup-dir={self.path('backups')}", "--backup-continuous")
+        revision = member.put("key", "value")
+        ctl = os.path.abspath(CTL)
+        wait_for("the backups have the key", lambda: run_ctl(
+            "get", "key", "--raw", "--from-file", self.path("backups")).stdout == "value")
+        second = int(time.time())
+        wait_for("the next second", lambda: time.time() >= second + 1)
+        member.put("key", "mistake")
+        wait_for("the backups have the mistake", lambda: run_ctl(
+            "get", "key", "--raw", "--from-file", self.path("backups")).stdout == "mistake")
+
+        undo = self.on_terminal(ctl, endpoints(member), "undo", "key", "--from-file=backups",
+                                f"--to-time={second}", "--dry-run", "-y").finish().splitlines()[-1]
+        self.assertRegex(undo, f" --to-revision {revision} .* --history ")
+        subprocess.run(undo, shell=True, cwd=self.directory, check=True, capture_output=True)
+        self.assertEqual(member.get("key"), "value")
+
+        restore = [ctl, "snapshot", "restore", "backups",
+                   "--initial-cluster=default=http://localhost:2380,b=http://localhost:2381"]
+        said = self.on_terminal(*restore, f"--time={second}").finish()
+        point = re.search(r"other members too.* (--point \S+)\. ", said)[1]
+        self.assertIn(f"Restored revision {revision} ",
+                      self.on_terminal(*restore, *point.split(), "--data-dir=other").finish())
+
+    def test_the_loss_of_the_quorum_does_not_hide_how_to_continue(self):
+        member, other = self.cluster("ab")
+        revision = member.put("key", "value")
+        member.put("key", "mistake")
+        terminal = self.on_terminal(os.path.abspath(CTL), endpoints(member), "undo", "key",
+                                    f"--to-revision={revision}")
+        wait_for("the question", lambda: "[y/N]" in terminal.text())
+        other.kill()
+        terminal.type("y\n")
+        self.assertRegex(terminal.finish(), f"To continue, run:\n.* undo --to-revision {revision} ")
 
 
 if __name__ == "__main__":

@@ -59,7 +59,7 @@ Outcome<double> CheckDatascale::memory(Context& context, const Client& client, c
 Outcome<> CheckDatascale::run(Context& context, const std::vector<std::string>&) {
   const auto size = check_.size();
   if (!size) return size.error();
-  const std::string advice = fmt::format("etcdctl del --prefix {}", shell_word(check_.prefix));
+  const std::string advice = shell_command("etcdctl del --prefix", {check_.prefix});
   auto clients = begin_check(context, check_, *size, advice);
   if (!clients) return clients.error();
   Client& first = *clients->front();

@@ -49,7 +49,8 @@ class CheckPerf final : public ClientCommand {
 Outcome<> CheckPerf::run(Context& context, const std::vector<std::string>&) {
   const auto size = check_.size();
   if (!size) return size.error();
-  const std::string advice = fmt::format("'etcdctl del --prefix {}'", shell_word(check_.prefix));
+  const std::string advice =
+      fmt::format("'{}'", shell_command("etcdctl del --prefix", {check_.prefix}));
   auto clients = begin_check(context, check_, *size, advice);
   if (!clients) return clients.error();
   Client& first = *clients->front();

@@ -1,43 +1,22 @@
-#include "ctl/keys/undo_note.h"
+#include "ctl/browse/undo_line.h"
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <cerrno>
-#include <ostream>
 #include <string_view>
-#include <unistd.h>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
+#include "common/text/comma_list.h"
 #include "common/text/shell_word.h"
 #include "ctl/shell/environment.h"
-#include "ctl/shell/io/hint.h"
-#include "ctl/v3/output/terminal_text.h"
 
-namespace quorate::ctl::keys {
+namespace quorate::ctl::browse {
 namespace {
 
 // The secrets, and the flags for the output. `undo` gets all other global flags.
 constexpr auto kUnrepeatedFlags =
     std::to_array<std::string_view>({"auth-jwt-token", "password", "debug", "hex", "write-out"});
-
-// A shell reads this word back as the same bytes. It does not know the escapes that shell_word()
-// has for unprintable characters, and it drops the newlines at the end of $(...).
-std::string exact_word(const std::string& text) {
-  if (text.find_first_of("\n\t") == std::string::npos &&
-      v3::escaped_if_terminal(STDERR_FILENO, text) == text) {
-    return shell_word(text);
-  }
-  const std::size_t end = text.find_last_not_of('\n') + 1;
-  std::string format;
-  for (const char c : text.substr(0, end)) {
-    const auto byte = static_cast<unsigned char>(c);
-    format += std::isalnum(byte) != 0 || c == '/' ? std::string{c} : fmt::format("\\{:03o}", byte);
-  }
-  return fmt::format("\"$(printf '{}'){}\"", format, text.substr(end));
-}
 
 // A variable may have been set for one command only, or be exported. As a flag, its value would
 // conflict with an exported one. So variables are repeated as variables.
@@ -49,6 +28,21 @@ struct Connection {
 
 bool is_address(const Flag& flag) {
   return flag.name == "endpoints" || flag.name == "discovery-srv";
+}
+
+// An endpoint may have "user:password@" before its host. The client ignores that part.
+std::string endpoints_word(std::vector<std::string> endpoints) {
+  for (std::string& each : endpoints) {
+    const std::size_t scheme = each.find("://");
+    const std::size_t at = each.rfind('@');
+    if (scheme == std::string::npos || at == std::string::npos || at < scheme) continue;
+    if (!each.starts_with("unix")) each.erase(scheme + 3, at - scheme - 2);
+  }
+  return shell_word(join_commas(endpoints));
+}
+
+std::string value_word(const Flag& flag, const std::string& value) {
+  return flag.name == "endpoints" ? endpoints_word(split_commas(value)) : shell_word(value);
 }
 
 // Not the variables that were ignored: the line would seem to be for another cluster.
@@ -68,12 +62,12 @@ void add_setting(const Flag& flag, const Invocation& invocation, bool has_contex
     std::string value = flag.text();
     if (flag.type == "strings") value = value.substr(1, value.size() - 2);  // "[a,b]"
     if (is_user) value = value.substr(0, value.find(':'));
-    to.flags += fmt::format(" --{}={}", flag.name, exact_word(value));
+    to.flags += fmt::format(" --{}={}", flag.name, value_word(flag, value));
   }
   for (const std::string& name : variables_of(flag, has_context)) {
     const std::string value = invocation.variable(name);
     if (value.empty() || (is_user && value.find(':') != std::string::npos)) continue;
-    to.variables += fmt::format("{}={} ", name, exact_word(value));
+    to.variables += fmt::format("{}={} ", name, value_word(flag, value));
     is_set = true;
   }
   if (is_set && (is_address(flag) || flag.name == "context")) to.names_cluster = true;
@@ -90,28 +84,21 @@ Connection connection_of(v3::Context& context, const cli::Command& root) {
   }
   // The shell may have an ETCDCTL_ENDPOINTS that `sudo` or `env` has hidden from us.
   if (!connection.names_cluster) {
-    connection.flags += fmt::format(" --endpoints={}", fmt::join(context.flags().endpoints, ","));
+    connection.flags += " --endpoints=" + endpoints_word(context.flags().endpoints);
   }
   return connection;
 }
 
 }  // namespace
 
-void note_undo(v3::Context& context, const cli::Command& root, const Deletion& deletion,
-               const UndoSelection& selection) {
-  if (deletion.count < 2 || !wants_notes(context.err())) return;
+std::string undo_line(v3::Context& context, const cli::Command& root, std::int64_t revision,
+                      const UndoWords& words) {
   const Connection connection = connection_of(context, root);
   // Not our bare name: the program of that name in PATH may be another one, or missing.
-  std::string line =
-      fmt::format("{}{} undo --to-revision {}{}", connection.variables,
-                  exact_word(program_invocation_name), deletion.revision_before, connection.flags);
-  if (!selection.flag.empty()) line += ' ' + selection.flag;
-  const auto is_like_flag = [](const std::string& arg) { return arg.starts_with('-'); };
-  if (std::ranges::any_of(selection.args, is_like_flag)) line += " --";
-  for (const std::string& arg : selection.args) line += ' ' + exact_word(arg);
-  context.err() << fmt::format(
-      "Deleted {} keys. Revision {} has them until a compaction. To restore them:\n  {}\n",
-      deletion.count, deletion.revision_before, line);
+  return shell_command(
+      fmt::format("{}{} undo --to-revision {}{}{}", connection.variables,
+                  shell_word(program_invocation_name), revision, connection.flags, words.flags),
+      words.args);
 }
 
-}  // namespace quorate::ctl::keys
+}  // namespace quorate::ctl::browse

@@ -57,6 +57,7 @@ common_lib = static_library(
   'version.cc',
   'sys/worker_thread.cc',
   'fs/change_owner.cc',
+  'fs/copy_file.cc',
   'fs/descriptor.cc',
   'fs/durable.cc',
   'fs/parent_directories.cc',

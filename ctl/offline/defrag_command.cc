@@ -6,7 +6,7 @@
 #include "ctl/offline/commands.h"
 #include "ctl/offline/error_log.h"
 #include "ctl/shell/invocation.h"
-#include "server/datadir/defragment.h"
+#include "server/datadir/open/defragment.h"
 
 namespace quorate::ctl::offline {
 namespace {

@@ -45,10 +45,6 @@ std::string head_of(const fs::path& path) {
   return head ? head->value_or("") : "";
 }
 
-bool is_sqlite_database(const fs::path& path) {
-  return head_of(path).starts_with("SQLite format 3");
-}
-
 bool has_size(const fs::path& path, std::uintmax_t bytes) {
   std::error_code ignored;
   return fs::file_size(path, ignored) == bytes;
@@ -158,6 +154,10 @@ fs::path name_with_data(const fs::path& backend) {
   return has_data ? link : backend;
 }
 
+bool is_sqlite_database(const fs::path& path) {
+  return head_of(path).starts_with("SQLite format 3");
+}
+
 bool is_bolt_file(const fs::path& path) {
   return boltfile::parse_meta(head_of(path)).has_value();
 }
@@ -171,28 +171,6 @@ Status check_not_overwritten(const Layout& layout) {
           "link member/snap/db. To use that data, run `quoratectl snapshot restore` with "
           "a new --data-dir on the original snapshot, or else on this file. If the rest of "
           "the cluster works, replace this member instead"};
-}
-
-Status claim_backend(const Layout& layout) {
-  // In a container's image, the first open for writing copies the file to the upper layer, and
-  // separates it from its other names (Linux's overlayfs.rst, "Non-standard behavior"). That must
-  // happen before the link is checked.
-  (void)Descriptor::open(layout.backend, O_RDWR);
-  if (name_with_data(layout.backend) == layout.backend) return check_not_overwritten(layout);
-  if (!has_backend_copy(layout)) {
-    return Error{Code::failed_precondition,
-                 layout.etcd_backend.string() +
-                     " holds a backend, but table.db and the WAL are missing. Check --wal-dir, and "
-                     "that its disk is mounted. To use that file alone, run `quoratectl snapshot "
-                     "restore --skip-hash-check` on it. To start without its data, move it away"};
-  }
-  // An operator has deleted table.db and the WAL to wipe the member. The start moves the link
-  // aside.
-  if (own_type_of(layout.backend) == fs::file_type::not_found && !has_log(layout)) return {};
-  PosixDisk disk;
-  const Status moved = rename_durably(disk, layout.etcd_backend, layout.backend);
-  if (moved) (void)backend::make_hard_link(layout.backend);
-  return moved;
 }
 
 Status write_guard(const fs::path& member) {

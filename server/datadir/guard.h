@@ -35,17 +35,13 @@ namespace quorate::datadir {
 // Returns snap/db if that has happened to `backend`, and otherwise `backend`.
 [[nodiscard]] std::filesystem::path name_with_data(const std::filesystem::path& backend);
 
-// True if the file begins like a snapshot or a database of etcd.
+// True if the file begins like a backend; or like a snapshot or a database of etcd.
+[[nodiscard]] bool is_sqlite_database(const std::filesystem::path& path);
 [[nodiscard]] bool is_bolt_file(const std::filesystem::path& path);
 
 // Fails if a snapshot was copied through the link. Call before SQLite opens the backend: SQLite
 // would write the pages of a table.db-wal into the snapshot.
 Status check_not_overwritten(const Layout& layout);
-
-// Calls check_not_overwritten(), and gives table.db its data back if only snap/db has it. Call
-// before SQLite opens the backend for writing: it deletes the table.db-wal of an empty table.db.
-// Requires: the caller holds DIR/LOCK.
-Status claim_backend(const Layout& layout);
 
 // Creates or repairs the guard, durably. Replaces snap/db only if it stands for the backend.
 Status write_guard(const std::filesystem::path& member);

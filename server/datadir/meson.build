@@ -8,7 +8,7 @@ datadir_lib = static_library(
   'snapshot/convert_snapshot.cc',
   'snapshot/copy_rows.cc',
   'open/data_dir.cc',
-  'defragment.cc',
+  'open/defragment.cc',
   'directory_lock.cc',
   'etcd/export_member.cc',
   'file_owner.cc',

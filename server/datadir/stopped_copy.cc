@@ -1,10 +1,7 @@
 #include "server/datadir/stopped_copy.h"
 
-#include <cerrno>
-#include <fcntl.h>
-#include <unistd.h>
-
-#include "common/fs/descriptor.h"
+#include "common/fs/copy_file.h"
+#include "common/fs/posix_disk.h"
 #include "common/text/go_text.h"
 #include "server/datadir/backend_facts.h"
 #include "server/datadir/guard.h"
@@ -17,12 +14,6 @@ namespace {
 
 Error copy_error(const fs::path& path, int number) {
   return {Code::unavailable, "copying " + path.string() + ": " + go_errno(number)};
-}
-
-// Syncs a file's content, or a directory's entries (fsync(2)).
-Status bring_to_disk(const fs::path& path) {
-  const Descriptor file = Descriptor::open(path, O_RDONLY);
-  return file.is_open() && ::fsync(file.get()) == 0 ? Status{} : copy_error(path, errno);
 }
 
 // Copies the content of one directory into another. Creates the target if it is missing.
@@ -42,7 +33,7 @@ class TreeCopy {
       if (const Status copied = copy_entry(*it, target); !copied) return copied;
       if (owner_) (void)give_to(*owner_, target);
     }
-    return error ? Status{copy_error(from, error.value())} : bring_to_disk(to);
+    return error ? Status{copy_error(from, error.value())} : PosixDisk{}.sync_dir(to);
   }
 
  private:
@@ -56,14 +47,13 @@ class TreeCopy {
 
   Status copy_entry(const fs::directory_entry& entry, const fs::path& to) const {
     std::error_code error;
-    const fs::path from = name_with_data(entry.path());
     // Follow a link to a file. Otherwise the copy could share its backend with the original.
     if (entry.is_symlink(error) && !entry.is_regular_file(error)) {
       fs::copy_symlink(entry.path(), to, error);
     } else if (entry.is_directory(error)) {
       return copy(entry.path(), to);
-    } else if (entry.is_regular_file(error) && fs::copy_file(from, to, error)) {
-      return bring_to_disk(to);
+    } else if (entry.is_regular_file(error)) {
+      return copy_synced(name_with_data(entry.path()), to);
     }
     return error ? Status{copy_error(entry.path(), error.value())} : Status{};
   }

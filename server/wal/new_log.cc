@@ -2,7 +2,10 @@
 
 #include <array>
 
+#include "common/fs/posix_disk.h"
+#include "server/wal/log_reader.h"
 #include "server/wal/recover.h"
+#include "server/wal/replay.h"
 #include "server/wal/writer.h"
 
 namespace quorate::wal {
@@ -33,6 +36,20 @@ Status append_to_closed_log(Disk& disk, const Clock& clock, const Options& optio
   if (!recovered) return recovered.error();
   Writer writer{disk, clock, options, std::move(recovered->start)};
   return write_batch(writer, batch);
+}
+
+Result<Contents> read_closed_log(const std::filesystem::path& dir) {
+  PosixDisk disk;
+  auto reader = LogReader::open(disk, dir);
+  if (!reader) return reader.error();
+  Replay replay;
+  for (;;) {
+    auto group = reader->next();
+    if (!group) return group.error();
+    if (!*group) return replay.take();
+    const Status taken = replay.apply(std::move((*group)->records));
+    if (!taken) return reader->segment_reader().corruption((*group)->offset, taken.error().message);
+  }
 }
 
 }  // namespace quorate::wal

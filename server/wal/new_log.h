@@ -1,4 +1,4 @@
-// Writes a WAL synchronously, for a data directory that no server uses yet.
+// Writes and reads a WAL synchronously, for a data directory that no server uses.
 #pragma once
 
 #include "common/clock.h"
@@ -17,5 +17,8 @@ Status write_new_log(Disk& disk, const Clock& clock, const Options& options,
 // Adds one batch to a WAL and returns when it is durable. Requires: nobody has the WAL open.
 [[nodiscard]] Status append_to_closed_log(Disk& disk, const Clock& clock, const Options& options,
                                           const raft::Persist& batch);
+
+// Leaves the files as they are. Wal::open would cut off a torn write.
+[[nodiscard]] Result<Contents> read_closed_log(const std::filesystem::path& dir);
 
 }  // namespace quorate::wal

@@ -16,4 +16,9 @@ REWORDED: dict[str, str] = {}
 # An entry excuses one test case or one command. An entry for a whole test or page fails the check,
 # and so does one that no longer differs, unless its reason begins with "sometimes: ".
 # A reworded stable message belongs in docs/upgrade.md.
-ACCEPTED: dict[tuple[str, str], str] = {}
+ACCEPTED: dict[tuple[str, str], str] = {
+    **{("tests", f"db_link DbLinkTest.{case}"):
+       "a start keeps every member/snap/db that differs from table.db: it may be the only backup"
+       for case in ("test_an_outdated_copy_of_the_backend_is_reported_and_not_kept",
+                    "test_the_live_file_may_be_copied_into_a_backup_of_the_directory")},
+}

@@ -8,10 +8,9 @@
 #include <utility>
 
 #include "common/boltfile/trailer.h"
+#include "common/fs/copy_file.h"
 #include "common/fs/parent_directories.h"
-#include "common/fs/posix_disk.h"
 #include "common/fs/scratch_directory.h"
-#include "common/text/go_text.h"
 #include "common/text/hex.h"
 #include "server/backend/snapshot/etcd_snapshot.h"
 #include "server/datadir/agreement.h"
@@ -26,8 +25,7 @@
 #include "server/datadir/snapshot/apply_entries.h"
 #include "server/datadir/snapshot/check_copy.h"
 #include "server/datadir/snapshot/snapshot_receiver.h"
-#include "server/wal/log_reader.h"
-#include "server/wal/replay.h"
+#include "server/wal/new_log.h"
 
 namespace quorate::datadir {
 namespace fs = std::filesystem;
@@ -49,26 +47,16 @@ Result<wal::Contents> read_whole_log(const Layout& member) {
                                       " contains no WAL, and the backend alone may lack writes. If "
                                       "the server had a --wal-dir, name it with --source-wal-dir"};
   }
-  return read_closed_log(member.wal);
+  return wal::read_closed_log(member.wal);
 }
 
 // SQLite creates files beside the backend even when it only reads, so give it a copy.
-Status copy_for_sqlite(const fs::path& from, const fs::path& to) {
-  std::error_code error;
-  if (fs::copy_file(from, to, error)) {
-    fs::permissions(to, fs::perms::owner_read | fs::perms::owner_write, error);
-  }
-  if (!error) return {};
-  return Error{Code::unavailable, "cannot copy " + from.string() + " to " + to.string() + ": " +
-                                      go_errno(error.value())};
-}
-
 Status copy_closed_backend(const fs::path& backend, const fs::path& copy) {
-  if (Status copied = copy_for_sqlite(name_with_data(backend), copy); !copied) return copied;
+  if (Status copied = copy_for_scratch(name_with_data(backend), copy); !copied) return copied;
   const std::string write_ahead = backend.string() + "-wal";
   std::error_code error;
   if (!fs::exists(write_ahead, error) && !error) return {};
-  return copy_for_sqlite(write_ahead, copy.string() + "-wal");
+  return copy_for_scratch(write_ahead, copy.string() + "-wal");
 }
 
 // These two write `copy.backend`, and return the WAL that continues it.
@@ -85,7 +73,7 @@ Result<wal::Contents> copy_own(const Layout& member, const Layout& copy) {
   // The WAL has its writes too.
   for (const char* ending : {"", "-wal", "-shm"})
     fs::remove(copy.backend.string() + ending, ignored);
-  const Status alone = copy_for_sqlite(name_with_data(backend), copy.backend);
+  const Status alone = copy_for_scratch(name_with_data(backend), copy.backend);
   if (!alone) return alone.error();
   if (is_of_one_moment(copy.backend)) return log;
   return Error{Code::data_loss,
@@ -190,20 +178,6 @@ Status write_snapshot(const fs::path& backend, FunctionRef<Status()> go_on,
 }
 
 }  // namespace
-
-Result<wal::Contents> read_closed_log(const fs::path& dir) {
-  PosixDisk disk;
-  auto reader = wal::LogReader::open(disk, dir);
-  if (!reader) return reader.error();
-  wal::Replay replay;
-  for (;;) {
-    auto group = reader->next();
-    if (!group) return group.error();
-    if (!*group) return replay.take();
-    const Status taken = replay.apply(std::move((*group)->records));
-    if (!taken) return reader->segment_reader().corruption((*group)->offset, taken.error().message);
-  }
-}
 
 Result<LogEnd> export_member(const Layout& member, const fs::path& scratch,
                              FunctionRef<Status()> go_on,

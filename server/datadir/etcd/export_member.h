@@ -9,12 +9,8 @@
 #include "common/id.h"
 #include "common/result.h"
 #include "server/datadir/layout.h"
-#include "server/wal/contents.h"
 
 namespace quorate::datadir {
-
-// Reads a WAL and leaves its files as they are. Wal::open would cut off a torn write.
-[[nodiscard]] Result<wal::Contents> read_closed_log(const std::filesystem::path& dir);
 
 // The last entry of a Raft log.
 struct LogEnd {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/ensure.h"
+#include "common/fs/copy_file.h"
 #include "common/fs/durable.h"
 #include "common/fs/posix_disk.h"
 #include "server/datadir/etcd/records.h"
@@ -319,6 +320,19 @@ Result<fs::path> set_snap_aside(const Layout& place) {
   if (done) done = move_durably(place.member / kSnap, move.kept / kSnap);
   if (!done) return done.error();
   return move.kept;
+}
+
+Result<fs::path> copy_snap_aside(const Layout& place) {
+  const fs::path kept = next_move(place, Program::quorate).kept;
+  Status done = make_directory(place, kept);
+  if (done) done = make_directory(place, kept / kSnap);
+  if (done) done = copy_synced(place.etcd_backend, kept / kSnap / "db");
+  if (done) done = give_to_service(place, kept);
+  if (done) done = sync_directories({kept / kSnap});
+  if (done) return kept;
+  std::error_code ignored;
+  fs::remove_all(kept, ignored);
+  return done.error();
 }
 
 }  // namespace quorate::datadir::etcd

@@ -50,8 +50,10 @@ Status finish_switch(const Layout& place);
 // The files of Quorate in the directory and in its WAL's directory, without guard and lock.
 [[nodiscard]] Result<std::vector<std::filesystem::path>> own_files(const Layout& place);
 
-// Moves the directory member/snap to a new kept directory, and returns that.
+// Both make a new kept directory, and return it. The first moves the directory member/snap there.
+// The second copies snap/db.
 [[nodiscard]] Result<std::filesystem::path> set_snap_aside(const Layout& place);
+[[nodiscard]] Result<std::filesystem::path> copy_snap_aside(const Layout& place);
 
 // False for a link and for a mount point: a rename cannot take files out of those.
 [[nodiscard]] bool is_plain_directory_in(const std::filesystem::path& dir,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <fcntl.h>
 #include <string>
 #include <vector>
 
@@ -12,15 +13,13 @@
 #include "server/backend/snapshot/snapshot_meta.h"
 #include "server/backend/sqlite/backend_link.h"
 #include "server/backend/sqlite/sqlite.h"
-#include "server/backend/tables/row_tally.h"
-#include "server/backend/verification.h"
-#include "server/datadir/backend_facts.h"
 #include "server/datadir/etcd/database.h"
 #include "server/datadir/etcd/etcd_lock.h"
 #include "server/datadir/etcd/etcd_log.h"
 #include "server/datadir/etcd/from_etcd.h"
 #include "server/datadir/etcd/switch_over.h"
 #include "server/datadir/guard.h"
+#include "server/wal/new_log.h"
 
 namespace quorate::datadir::etcd {
 namespace fs = std::filesystem;
@@ -93,40 +92,11 @@ Status clear_failed_start(const Layout& place, const Log& log) {
   return {};
 }
 
-// True if table.db is intact, is the same or a later state of the cluster than snap/db, and still
-// has the keys of snap/db in its history. v2 keeps no history.
-bool is_outdated_copy(const Layout& place) try {
-  const auto cluster = cluster_of_backend(place.etcd_backend);
-  if (!cluster || cluster != cluster_of_backend(place.backend)) return false;
-  backend::Database copy{place.etcd_backend.string(), backend::Database::Access::read};
-  backend::Database own{place.backend.string(), backend::Database::Access::read};
-  const backend::SnapshotMeta earlier = backend::meta_of(copy);
-  const backend::SnapshotMeta later = backend::meta_of(own);
-  if (earlier.applied > later.applied || earlier.term > later.term) return false;
-  const Revision copied{copy.number("SELECT main FROM revisions ORDER BY row DESC LIMIT 1")};
-  const bool may_hold_more =
-      backend::compacted_revision(own) > std::max(copied, backend::compacted_revision(copy)) ||
-      copy.number("SELECT count(*) FROM (SELECT 1 FROM v2 LIMIT 1)") > 0;
-  if (earlier.applied < later.applied && may_hold_more) return false;
-  backend::verify_backend(own);
-  return true;
-} catch (const backend::SqliteError&) {
-  return false;
-}
-
-// A file that may hold more than table.db is kept: it may be a user's only backup.
+// A file that differs from table.db is kept, whatever it holds: it may be a user's only backup.
 Status clear_backend_copy(const Layout& place, const Log& log) {
-  const auto replace = [&] {
-    PosixDisk disk;
-    return backend::make_hard_link(place.backend) ? Status{}
-                                                  : remove_durably(disk, place.etcd_backend);
-  };
-  if (stands_for_backend(place.etcd_backend)) return replace();
-  if (is_outdated_copy(place)) {
-    log.warn(
-        "member/snap/db is an outdated copy of table.db, and is not used; replacing it with a "
-        "link. table.db still has that state, and `quoratectl undo` can go back to it");
-    return replace();
+  if (PosixDisk disk; stands_for_backend(place.etcd_backend)) {
+    if (backend::make_hard_link(place.backend)) return {};
+    return remove_durably(disk, place.etcd_backend);
   }
   const auto kept = set_snap_aside(place);
   if (!kept) return kept.error();
@@ -137,14 +107,40 @@ Status clear_backend_copy(const Layout& place, const Log& log) {
   return {};
 }
 
-Status renew_guard(const Layout& place, Snap found, const Log& log) {
-  // Root's new files in a held directory go to its owner, who must be able to look into `snap`.
-  const auto held = HeldDirectory::hold(place.member, "wal");
-  if (!held) return held.error();
-  if (found == Snap::backend_copy) {
-    if (const Status cleared = clear_backend_copy(place, log); !cleared) return cleared;
+// False if table.db-wal or the WAL has writes that would change the data of snap/db, or may have.
+bool is_link_up_to_date(const Layout& place, const wal::Contents& log) try {
+  constexpr std::uintmax_t kWriteAheadHeaderBytes = 32;  // https://sqlite.org/fileformat.html
+  std::error_code missing;
+  const std::uintmax_t write_ahead_bytes = fs::file_size(place.backend.string() + "-wal", missing);
+  if (!missing && write_ahead_bytes > kWriteAheadHeaderBytes) return false;
+  backend::Database link{place.etcd_backend.string(), backend::Database::Access::read};
+  return backend::meta_of(link).applied.value() == log.start_index.value() + log.entries.size();
+} catch (const backend::SqliteError&) {
+  return false;
+}
+
+// Nothing proves that snap/db is the file that table.db was. It may be a backup, and then the
+// member's later writes would spoil the only copy. A WAL that begins at the first entry needs no
+// such file: the start moves snap/db aside, and replays the WAL.
+Status take_data_from_link(const Layout& place, const Log& log, Start start) {
+  const auto contents = wal::read_closed_log(place.wal);
+  if (!contents || !is_link_up_to_date(place, *contents)) {
+    if (start != Start::none && contents && contents->start_index == Index{}) return {};
+    const auto kept = copy_snap_aside(place);
+    if (!kept) {
+      return Error{kept.error().code,
+                   "table.db is empty or missing, and member/snap/db may be a backup: " +
+                       kept.error().message + ". Free space for the copy. If that file is this " +
+                       "member's own backend, you may instead rename it to table.db"};
+    }
+    log.warn("member/snap/db does not end where the WAL ends; kept a copy, in case it is a backup",
+             {{"path", (*kept / "snap" / "db").string()}});
   }
-  return write_guard(place.member);
+  PosixDisk disk;
+  if (Status moved = rename_durably(disk, place.etcd_backend, place.backend); !moved) return moved;
+  (void)backend::make_hard_link(place.backend);
+  log.warn("table.db was empty or missing; using the data in member/snap/db");
+  return {};
 }
 
 }  // namespace
@@ -187,7 +183,7 @@ Status check_only_etcds(const Layout& place) {
                  "it holds data of both etcd and Quorate: a snapshot or another file was put at " +
                      place.etcd_backend.string() + ". Move " +
                      place.etcd_backend.parent_path().string() +
-                     " out of the directory. The member then uses its own data. To use the "
+                     " out of the directory. The member then starts without that file. To use the "
                      "snapshot instead, run `quoratectl snapshot restore` on it"};
   }
   return Error{Code::failed_precondition,
@@ -196,14 +192,43 @@ Status check_only_etcds(const Layout& place) {
                    " out of it. To use etcd's, move these out: " + names};
 }
 
+Status claim_backend(const Layout& place, const Log& log, Start start) {
+  // In a container's image, the first open for writing copies the file to the upper layer, and
+  // separates it from its other names (Linux's overlayfs.rst, "Non-standard behavior"). That must
+  // happen before the link is checked.
+  (void)Descriptor::open(place.backend, O_RDWR);
+  const bool is_in_link = name_with_data(place.backend) != place.backend;
+  if (std::error_code ignored; fs::exists(place.backend, ignored) || has_log(place)) {
+    return is_in_link ? take_data_from_link(place, log, start) : check_not_overwritten(place);
+  }
+  // An operator may have deleted table.db and the WAL to wipe the member, and the start then moves
+  // snap/db aside. But --force-new-cluster asks to keep the data.
+  const bool would_hide_data = start == Start::forced ? is_sqlite_database(place.etcd_backend)
+                                                      : is_in_link && !has_backend_copy(place);
+  if (!would_hide_data) return {};
+  return Error{Code::failed_precondition,
+               place.etcd_backend.string() +
+                   " holds a backend, but table.db and the WAL are missing. Check --wal-dir, and "
+                   "that its disk is mounted. To use that file alone, run `quoratectl snapshot "
+                   "restore --skip-hash-check` on it. To start without its data, move it away"};
+}
+
+// The member works without the guard, on a full disk for example. The next start tries again.
+void repair_guard(const Layout& place, const Log& log) {
+  // Root's new files in a held directory go to its owner, who must be able to look into `snap`.
+  const auto held = HeldDirectory::hold(place.member, "wal");
+  Status done = held ? Status{} : held.error();
+  if (done && examine_snap(place) == Snap::backend_copy) done = clear_backend_copy(place, log);
+  if (done) done = write_guard(place.member);
+  if (done) return;
+  log.warn("cannot guard the data directory against being opened by etcd",
+           {{"error", done.error().message}});
+}
+
 Status take_over(const Layout& place, const Clock& clock, const Log& log, Start start) {
   if (is_switching(place)) log.info("finishing an interrupted migration between etcd and Quorate");
   if (const Status finished = finish_switch(place); !finished) return finished;
-  const bool was_lost = name_with_data(place.backend) != place.backend;
-  if (const Status own = claim_backend(place); !own) return own;
-  if (was_lost && name_with_data(place.backend) == place.backend) {
-    log.warn("table.db was empty or missing; using the data in member/snap/db");
-  }
+  if (const Status own = claim_backend(place, log, start); !own) return own;
   if (has_etcd_data(place)) {
     const auto lock = EtcdLock::take(place);
     Status done = lock ? check_only_etcds(place) : Status{lock.error()};
@@ -214,15 +239,10 @@ Status take_over(const Layout& place, const Clock& clock, const Log& log, Start 
                                         place.root.string() + ": " + done.error().message +
                                         ". etcd's files are unchanged"};
   }
-  const Snap snap = examine_snap(place);
-  if (snap == Snap::failed_start) {
+  if (examine_snap(place) == Snap::failed_start) {
     if (const Status cleared = clear_failed_start(place, log); !cleared) return cleared;
   }
-  // The member works without the guard, on a full disk for example. The next start tries again.
-  if (const Status guarded = renew_guard(place, snap, log); !guarded) {
-    log.warn("cannot guard the data directory against being opened by etcd",
-             {{"error", guarded.error().message}});
-  }
+  repair_guard(place, log);
   return {};
 }
 

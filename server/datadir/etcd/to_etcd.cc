@@ -22,7 +22,6 @@
 #include "server/datadir/backend_facts.h"
 #include "server/datadir/directory_lock.h"
 #include "server/datadir/etcd/database.h"
-#include "server/datadir/etcd/export_member.h"
 #include "server/datadir/etcd/records.h"
 #include "server/datadir/etcd/switch_over.h"
 #include "server/datadir/etcd/take_over.h"
@@ -35,6 +34,7 @@
 #include "server/replica/apply/conf_state_json.h"
 #include "server/v2store/document/document.h"
 #include "server/v2store/stored_node.h"
+#include "server/wal/new_log.h"
 
 namespace quorate::datadir::etcd {
 namespace fs = std::filesystem;
@@ -164,7 +164,7 @@ Status ToEtcd::read_log() {
                  place_.wal.string() +
                      " contains no WAL. If the server has a --wal-dir, give that flag here too"};
   }
-  auto contents = read_closed_log(place_.wal);
+  auto contents = wal::read_closed_log(place_.wal);
   if (!contents) return contents.error();
   out_.identity = contents->identity;
   log_ = {.hard_state = contents->hard_state,
@@ -335,7 +335,7 @@ Status ToEtcd::write_log(const Layout& parts) const {
 }
 
 Result<GivenBack> give_back_locked(const Layout& place, Progress progress) try {
-  if (const Status own = claim_backend(place); !own) return own.error();
+  if (const Status own = claim_backend(place, Log{}, Start::none); !own) return own.error();
   if (has_etcd_data(place)) {
     const Status alone = check_only_etcds(place);
     return alone ? Result<GivenBack>{GivenBack{}} : alone.error();

@@ -2,6 +2,7 @@
 
 import contextlib
 import http.client
+import json
 import os
 import shutil
 import subprocess
@@ -144,11 +145,12 @@ class DbLinkTest(SnapshotCase):
         member.start().put("colour", "green")
         self.ctl("--v2", "backup", "--data-dir=a", "--backup-dir=running")
         self.shell(f"cp {DB} running/member/snap/db")
+        live = self.read("running/member/snap/db")
         member.put("colour", "red")
         member.stop()
         self.shell(f"cp {DB} stopped/member/snap/")
         later = self.read(DB)
-        for name, colour, kept in (("running", "green", []), ("stopped", "blue", [later])):
+        for name, colour, kept in (("running", "green", [live]), ("stopped", "blue", [later])):
             with self.subTest(name):
                 self.shell(f"rm -r a; mv {name} a")
                 self.assertEqual(member.start("--force-new-cluster").get("colour"), colour)
@@ -269,24 +271,59 @@ class DbLinkTest(SnapshotCase):
         os.remove(self.path(DB))
         return member, earlier, later
 
-    def test_an_outdated_copy_of_the_backend_is_reported_and_not_kept(self):
+    def findings(self, member):
+        report = json.loads(self.ctl(f"--endpoints={member.url}", "status", "-w", "json"))
+        return [each["problem"] for each in report["findings"]]
+
+    def test_status_names_a_kept_backend_until_it_is_deleted(self):
         member, earlier, _ = self.two_moments()
         self.write(DB, earlier)
         self.assertEqual(member.start().get("colour"), "green")
-        member.await_line("member/snap/db is an outdated copy of table.db")
+        member.await_line("member/snap/db differs from table.db")
+        self.assertEqual(self.kept(), [earlier])
+        member.stop()
+        kept = self.path("a/member/kept-etcd-1/snap/db")
+        os.truncate(kept, 3_000_000)
+        self.assertEqual(self.findings(member.start()),
+                         [f"a keeps a former backend of 3.0 MB at {kept}."])
+        os.remove(kept)
+        self.assertEqual(self.findings(member), [])
+
+    def test_a_backup_in_the_place_of_a_lost_backend_is_kept_before_the_wal_changes_it(self):
+        self.save(self.stopped().start())
+        member, _ = self.restored("s.db")  # its WAL cannot replace the backend
+        member.stop()
+        backup = self.read("b/member/table.db")
+        member.start().put("colour", "green")
+        member.stop()
+        self.shell("rm b/member/table.db b/member/snap/db")
+        self.write("b/member/snap/db", backup)
+        self.assertEqual(member.start().get("colour"), "green")
+        self.assertEqual(self.read("b/member/kept-etcd-1/snap/db"), backup)
+
+    def test_a_backup_in_the_place_of_a_lost_backend_is_kept_before_sqlite_changes_it(self):
+        member = self.stopped()
+        # Only table.db-wal gets this change, so the WAL does not show it.
+        shell = member.open_shell("CREATE TABLE extra(x);")
+        shell.kill()
+        shell.communicate()
+        self.shell(f"rm {DB}; mv {TABLE} {DB}; : >{TABLE}")
+        backup = self.read(DB)
+        self.ctl("defrag", "--data-dir=a")
+        self.assertEqual(self.kept(), [backup])
+
+    def test_defrag_repairs_the_link_of_a_copy_with_two_files(self):
+        self.stopped()
+        self.shell("mv a original; cp -r original a")
+        self.ctl("defrag", "--data-dir=a")
         self.assert_link()
         self.assertEqual(self.kept(), [])
 
-    def test_an_earlier_backend_is_kept_once_its_state_is_compacted(self):
-        member, earlier, _ = self.two_moments()
-        member.start().ask("kv/compaction", {"revision": member.put("other", "1")})
-        member.stop()
-        os.remove(self.path(DB))
+    def test_a_command_on_an_earlier_backend_names_the_newest_state(self):
+        _, earlier, _ = self.two_moments()
         self.write(DB, earlier)
         self.assertIn(b"For the member's newest state, name", self.run_ctl(
             "ls", "--from-file", DB, "--skip-hash-check").stderr)
-        self.assertEqual(member.start().get("colour"), "green")
-        self.assertEqual(self.kept(), [earlier])
 
     def test_a_saved_snapshot_beside_the_link_does_not_stop_a_copy(self):
         member = self.stopped()
@@ -294,14 +331,6 @@ class DbLinkTest(SnapshotCase):
         member.stop()
         self.shell("mv a original; cp -r original a")
         self.assertEqual(member.start().get("colour"), "blue")
-
-    def test_an_outdated_copy_is_kept_if_the_backend_is_corrupt(self):
-        member, earlier, later = self.two_moments()
-        self.write(DB, earlier)
-        self.write(TABLE, later.replace(b"green", b"greed"))
-        member.spawn()
-        member.await_line("member/snap/db differs from table.db")
-        self.assertEqual(self.kept(), [earlier])
 
     def test_a_backend_of_another_cluster_is_kept_and_reported(self):
         self.single(name="other").stop()

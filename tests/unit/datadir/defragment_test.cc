@@ -1,4 +1,4 @@
-#include "server/datadir/defragment.h"
+#include "server/datadir/open/defragment.h"
 
 #include <doctest/doctest.h>
 

@@ -2,12 +2,13 @@
 #include <doctest/doctest.h>
 
 #include "server/datadir/backend_facts.h"
-#include "server/datadir/defragment.h"
 #include "server/datadir/new_directory.h"
+#include "server/datadir/open/defragment.h"
 #include "server/datadir/open/forced_files.h"
 #include "server/datadir/open/saved_index.h"
 #include "server/datadir/running_copy.h"
 #include "server/datadir/stopped_copy.h"
+#include "server/wal/new_log.h"
 #include "tests/unit/datadir/file_changes.h"
 #include "tests/unit/datadir/stopped_member.h"
 
@@ -39,7 +40,7 @@ TEST_CASE_FIXTURE(StoppedMember, "if a call fails, a new directory is whole or m
     if (sweep.call() == "fsync" && !retries) CHECK_FALSE(done.has_value());
     if (done || fs::exists(to.root)) {
       CHECK(move_late_log(to).has_value());  // as the next start does
-      CHECK(read_closed_log(to.wal)->start_index == Index{1});
+      CHECK(wal::read_closed_log(to.wal)->start_index == Index{1});
       CHECK(verify_copy(to.backend, to.backend).has_value());
       if (sweep.call().empty()) CHECK(start_in(to).has_value());
     } else {
@@ -83,7 +84,7 @@ TEST_CASE_FIXTURE(StoppedMember, "if a call fails, a WAL that changes its member
     const Status done = sweep.run(
         [&] { return change_identity(disk, system_clock, {.dir = place.wal}, next, before); });
     if (sweep.call() == "fsync") CHECK_FALSE(done.has_value());
-    const auto after = read_closed_log(place.wal);
+    const auto after = wal::read_closed_log(place.wal);
     REQUIRE(after.has_value());
     if (done) CHECK(after->identity == next);
     CHECK(after->start_index == Index{1});

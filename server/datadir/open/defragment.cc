@@ -1,4 +1,4 @@
-#include "server/datadir/defragment.h"
+#include "server/datadir/open/defragment.h"
 
 #include <filesystem>
 #include <stdexcept>
@@ -7,7 +7,7 @@
 #include "server/backend/start_reserve.h"
 #include "server/backend/vacuum.h"
 #include "server/datadir/directory_lock.h"
-#include "server/datadir/guard.h"
+#include "server/datadir/etcd/take_over.h"
 
 namespace quorate::datadir {
 
@@ -18,7 +18,8 @@ Status defragment(const Layout& place, const Log& log) {
   }
   const auto lock = ExclusiveLock::take_with_log(place);
   if (!lock) return lock.error();
-  if (const Status own = claim_backend(place); !own) return own;
+  if (const Status own = etcd::claim_backend(place, log, etcd::Start::none); !own) return own;
+  etcd::repair_guard(place, log);  // a second file would keep its size
   try {
     backend::Options options;
     options.path = place.backend.string();

@@ -33,6 +33,7 @@ quorate = executable(
   'bootstrap/takeover_check.cc',
   'main.cc',
   'runtime/certificate_files.cc',
+  'runtime/kept_backends.cc',
   'runtime/container.cc',
   'runtime/listening.cc',
   'runtime/part_settings.cc',

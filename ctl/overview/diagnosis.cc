@@ -452,18 +452,16 @@ void Judge::check_disks() {
     if (!member.is_learner && member.is_disk_full) ++full_voters;
     if (!member.is_learner && is_stalled(member)) ++stalled_voters;
   }
-  const auto report = [this](bool stops_writes, std::string problem, const char* advice) {
+  const auto report = [this](bool stops_writes, std::string problem, const std::string& advice) {
     if (!stops_writes) return add(Health::warning, "disk", std::move(problem), advice);
     fail("The cluster does not accept writes.", "disk", std::move(problem), advice);
   };
   for (const MemberState& member : state_.members) {
     const std::string name = shown(member.name);
     if (member.is_disk_full) {
-      report(
-          !member.is_learner && full_voters == voters_.size(),
-          fmt::format("The disk of {} is full, so it refuses puts.", name),
-          "Enlarge the disk, or delete other files there. The server then resumes automatically. "
-          "If `quoratectl du` shows much history, a compaction frees space too.");
+      report(!member.is_learner && full_voters == voters_.size(),
+             fmt::format("The disk of {} is full, so it refuses puts.", name),
+             full_disk_advice(member));
     } else if (is_stalled(member)) {
       report(!member.is_learner && 2 * stalled_voters >= voters_.size(),
              fmt::format("The WAL of {} has stalled for {} s.", name, member.wal_wait_seconds),

@@ -212,6 +212,8 @@ void take_overview(const quoratepb::OverviewResponse& overview, MemberState& mem
   member.history_limit = overview.history_limit();
   member.gap_bytes = overview.db_gap_bytes();
   member.repack_obstacle = overview.repack_obstacle();
+  for (const auto& kept : overview.kept_backends())
+    member.kept_backends[kept.path()] = kept.bytes();
   member.uptime_seconds = overview.uptime_seconds();
   member.audit_lines_lost = overview.audit_lines_lost();
   if (!overview.certificates().empty()) member.certificates.clear();

@@ -108,11 +108,29 @@ std::optional<std::string> nearly_full_advice(const ClusterState& state,
       defrag_advice(state), size_mode_advice(state));
 }
 
+std::string full_disk_advice(const MemberState& member) {
+  std::string advice;
+  for (const auto& [path, bytes] : member.kept_backends) {
+    advice += fmt::format("If you do not need the former backend {}, delete it to free {}. ",
+                          shown(path), bytes_text(bytes));
+  }
+  return advice +
+         "Enlarge the disk, or delete other files there. The server then resumes automatically. "
+         "If `quoratectl du` shows much history, a compaction frees space too.";
+}
+
 void add_space_findings(const ClusterState& state, std::vector<Finding>& findings) {
   for (const MemberState& member : state.members) {
     if (!member.repack_obstacle.empty()) findings.push_back(repack_finding(member));
     if (!member.history_limit.empty() && member.history_limit != "quota") {
       findings.push_back(history_finding(member));
+    }
+    for (const auto& [path, bytes] : member.kept_backends) {
+      findings.push_back({Health::healthy, "kept-backend",
+                          fmt::format("{} keeps a former backend of {} at {}.", shown(member.name),
+                                      bytes_text(bytes), shown(path)),
+                          "The member does not use that file. Delete it to free the space, or "
+                          "restore it with `quoratectl snapshot restore --skip-hash-check`."});
     }
   }
 }

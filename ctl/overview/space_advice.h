@@ -23,7 +23,10 @@ inline constexpr double kQuotaShareMax = 0.8;
 [[nodiscard]] std::optional<std::string> nearly_full_advice(const ClusterState& state,
                                                             const MemberState& fullest);
 
-// Names what prevents a member's repack, and what bounds its history if that is not the quota.
+[[nodiscard]] std::string full_disk_advice(const MemberState& member);
+
+// Names what prevents a member's repack, what bounds its history if that is not the quota, and the
+// backends that it has moved aside.
 void add_space_findings(const ClusterState& state, std::vector<Finding>& findings);
 
 }  // namespace quorate::ctl::overview

@@ -65,11 +65,12 @@ Inspector::Inspector(Runtime& runtime, const Listeners& listeners, Cluster& clus
       backend_path_{data_layout(runtime.config.member).backend.string()},
       started_{runtime.clock.now()},
       poll_{runtime.loop.event_loop(), cluster.transport(), cluster.replica()},
-      certificates_{certificate_files(runtime.config, listeners)} {}
+      certificates_{certificate_files(runtime.config, listeners)},
+      kept_{find_kept_backends(data_layout(runtime.config.member))} {}
 
 void Inspector::close() {
   usage_thread_.reset();
-  certificate_thread_.reset();
+  overview_thread_.reset();
 }
 
 void Inspector::run(Callback<Status()> work, Callback<void(Status)> done) {
@@ -86,25 +87,28 @@ Result<std::vector<std::uint32_t>> Inspector::read_value_sizes(
 }
 
 void Inspector::refresh(Callback<void()> done) {
-  if (certificates_.empty()) return done();
+  if (certificates_.empty() && kept_.empty()) return done();
   refreshing_.push_back(std::move(done));
-  if (!is_reading_) read_certificates();
+  if (!is_reading_) read_files();
 }
 
 // One read serves all calls that have come before it.
-void Inspector::read_certificates() {
+void Inspector::read_files() {
   is_reading_ = true;
-  if (!certificate_thread_) certificate_thread_.emplace("overview");
-  certificate_thread_->post(
-      [this, files = certificates_, waiting = std::exchange(refreshing_, {})]() mutable {
-        for (CertificateFile& file : files) file.read();
-        runtime_.loop.post([this, read = std::move(files), calls = std::move(waiting)]() mutable {
-          certificates_ = std::move(read);
-          for (auto& done : calls) done();
-          is_reading_ = false;
-          if (!refreshing_.empty()) read_certificates();
-        });
-      });
+  if (!overview_thread_) overview_thread_.emplace("overview");
+  overview_thread_->post([this, files = certificates_, kept = kept_,
+                          waiting = std::exchange(refreshing_, {})]() mutable {
+    for (CertificateFile& file : files) file.read();
+    measure(kept);
+    runtime_.loop.post([this, read = std::move(files), measured = std::move(kept),
+                        calls = std::move(waiting)]() mutable {
+      certificates_ = std::move(read);
+      kept_ = std::move(measured);
+      for (auto& done : calls) done();
+      is_reading_ = false;
+      if (!refreshing_.empty()) read_files();
+    });
+  });
 }
 
 void Inspector::add_settings(quoratepb::OverviewResponse& response) const {
@@ -152,6 +156,11 @@ void Inspector::describe(quoratepb::OverviewResponse& response) const {
       out.set_subject(file.content[i].subject);
       out.set_not_after(file.content[i].not_after);
     }
+  }
+  for (const auto& [path, bytes] : kept_) {
+    quoratepb::KeptBackend& out = *response.add_kept_backends();
+    out.set_path(mend_utf8(path.string()));
+    out.set_bytes(bytes);
   }
   response.set_time(whole_seconds(runtime_.clock.wall().time_since_epoch()));
   response.set_uptime_seconds(whole_seconds(runtime_.clock.now() - started_));

@@ -9,6 +9,7 @@
 
 #include "common/sys/worker_thread.h"
 #include "server/runtime/certificate_files.h"
+#include "server/runtime/kept_backends.h"
 #include "server/runtime/listening.h"
 #include "server/runtime/runtime.h"
 #include "server/v3/rpc/inspection.h"
@@ -45,7 +46,7 @@ class Inspector final : public v3::Inspection {
   void add_settings(quoratepb::OverviewResponse& response) const override;
 
  private:
-  void read_certificates();
+  void read_files();
 
   Runtime& runtime_;
   const Listeners& listeners_;
@@ -56,11 +57,12 @@ class Inspector final : public v3::Inspection {
   const Clock::Steady started_;
   HealthPoll poll_;
   std::vector<CertificateFile> certificates_;
-  std::vector<Callback<void()>> refreshing_;  // wait for the next read of the certificates
+  KeptBackends kept_;
+  std::vector<Callback<void()>> refreshing_;  // wait for the next read of those files
   bool is_reading_ = false;
   // Each thread begins with its first work. There are two, so that no Overview waits for a Usage.
   std::optional<WorkerThread> usage_thread_;
-  std::optional<WorkerThread> certificate_thread_;
+  std::optional<WorkerThread> overview_thread_;
 };
 
 }  // namespace quorate

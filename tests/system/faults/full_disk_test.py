@@ -1,6 +1,7 @@
 """A server on a full tmpfs, ext4 or XFS serves reads, deletes and compacts, starts again, and
 accepts puts as soon as there is space. Meanwhile `status` reports the disk."""
 
+import json
 import os
 import shutil
 from pathlib import Path
@@ -9,7 +10,7 @@ from signal import SIGKILL, SIGTERM
 from support.cases.small_disk import (SmallDiskCase, await_reserve, fill, give_space_back, main,
                                       take_space, takes_puts)
 from support.cluster import form
-from support.ctl import findings_at
+from support.ctl import endpoints, findings_at, run_ctl
 from support.encoding import b64
 from support.member import MEGABYTE
 from support.preload import build_library, preloading
@@ -46,6 +47,17 @@ class Tmpfs(SmallDiskCase):
         member.start()
         fill(member)
         self.assertEqual(member.get("k0"), VALUE)
+
+    def test_status_names_the_backend_that_a_wipe_has_kept(self):
+        member = self.started()
+        member.stop()
+        os.remove(member.backend)
+        shutil.rmtree(os.path.join(member.directory, "member/wal"))
+        member.start()
+        fill(member)
+        wait_for("status reports the disk", lambda: ("failing", "disk") in findings_at(member))
+        report = json.loads(run_ctl(endpoints(member), "status", "-w", "json").stdout)
+        self.assertRegex(report["findings"][0]["advice"], "^[^.]*/kept-etcd-1/snap/db, delete it")
 
     def test_it_restarts_again_and_again_on_a_disk_that_has_filled_since_its_stop(self):
         member = self.started()

@@ -61,6 +61,7 @@ quoratepb::OverviewResponse overview_of(const Services& services, const Inspecti
     response.mutable_backup()->clear_last_error();
     response.mutable_backup()->clear_bucket();
     response.clear_repack_obstacle();
+    response.clear_kept_backends();
   }
   return response;
 }

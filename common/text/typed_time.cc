@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <cstdlib>
 #include <ctime>
+#include <filesystem>
+#include <fstream>
 #include <set>
 #include <sstream>
 #include <string>
@@ -185,13 +187,35 @@ std::string with_date_of_day(std::string_view text, Clock::Wall now) {
   return rfc3339(day).substr(0, kDateBytes).append(clock.empty() ? "" : " ").append(clock);
 }
 
-// If glibc finds no file for TZ=Europe/Berlin, it silently uses UTC under the name "Europe".
+// "CET-1" or "<+03>-3": an abbreviation and its offset, which need no zone file (POSIX.1 §8.3).
+bool is_posix_zone(std::string_view zone) {
+  constexpr std::string_view kLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+  const bool is_quoted = zone.starts_with('<');
+  const std::size_t end = is_quoted ? zone.find('>') : zone.find_first_not_of(kLetters);
+  if (end == std::string_view::npos || end < (is_quoted ? 4 : 3)) return false;
+  zone.remove_prefix(is_quoted ? end + 1 : end);
+  if (zone.starts_with('+') || zone.starts_with('-')) zone.remove_prefix(1);
+  return is_digits(zone.substr(0, 1));
+}
+
+// Looks where glibc does. A zone file begins with "TZif" (RFC 8536 §3.1).
+bool has_zone_file(std::string_view zone) {
+  const char* folder = ::secure_getenv("TZDIR");
+  if (folder == nullptr || *folder == '\0') folder = "/usr/share/zoneinfo";
+  std::string magic(4, '\0');
+  std::ifstream{std::filesystem::path{folder} / zone}.read(magic.data(), std::ssize(magic));
+  return magic == "TZif";
+}
+
+// If glibc cannot resolve TZ, it silently uses UTC. That is right only for the names of UTC.
 bool is_zone_missing() {
-  ::tzset();
+  constexpr std::array<std::string_view, 9> kNamesOfUtc{
+      "", "Z", "UTC", "utc", "UCT", "Universal", "Zulu", "GMT", "Greenwich"};
   const char* const value = ::secure_getenv("TZ");
   std::string_view zone = value == nullptr ? "" : value;
   if (zone.starts_with(':')) zone.remove_prefix(1);
-  return zone.starts_with(std::string{::tzname[0]} + '/');
+  const std::string_view name = zone.substr(zone.starts_with("Etc/") ? 4 : 0);
+  return std::ranges::count(kNamesOfUtc, name) == 0 && !is_posix_zone(zone) && !has_zone_file(zone);
 }
 
 // The moments at which the local time equals `shown`, read as UTC. Around a change of the clocks

@@ -1,10 +1,12 @@
 #include "common/text/typed_time.h"
 
 #include <cstdlib>
+#include <fstream>
 
 #include <doctest/doctest.h>
 
 #include "common/text/rfc3339.h"
+#include "tests/unit/common/temp_dir.h"
 
 namespace quorate::ctl {
 namespace {
@@ -105,10 +107,51 @@ TEST_CASE_FIXTURE(InCentralEurope, "a time that names no single moment is refuse
   }
 }
 
-TEST_CASE_FIXTURE(InCentralEurope, "a zone that the system lacks is not taken for UTC") {
-  ::setenv("TZ", "Europe/Atlantis", 1);  // NOLINT(concurrency-mt-unsafe): no other thread runs
-  CHECK(in_utc("2026-12-24 14:05").find("lacks the time zone") != std::string::npos);
-  CHECK(in_utc("2026-12-24 14:05 +0100") == "2026-12-24T13:05:00Z");
+// The system has only the zone files that the test writes.
+struct WithoutZoneFiles : InCentralEurope {
+  // NOLINTBEGIN(concurrency-mt-unsafe): no other thread runs
+  WithoutZoneFiles() { ::setenv("TZDIR", zones.path().c_str(), 1); }
+  ~WithoutZoneFiles() { ::unsetenv("TZDIR"); }
+  static std::string in_zone(const std::string& zone, std::string_view typed = "2026-12-24 14:05") {
+    ::setenv("TZ", zone.c_str(), 1);
+    return in_utc(typed);
+  }
+  // NOLINTEND(concurrency-mt-unsafe)
+
+  TempDir zones;
+};
+
+TEST_CASE_FIXTURE(WithoutZoneFiles, "a zone that the system lacks is not taken for UTC") {
+  std::filesystem::create_directory(zones.file("Asia"));
+  std::ofstream{zones.file("Poland")} << "not a zone file";
+  for (const std::string zone : {"Europe/Paris", "CET", "Japan", ":Japan", "GB", "NZ-CHAT", "W-SU",
+                                 "Etc/GMT+1", "+01:00", "Z1", "/no/such/file", "Asia", "Poland"}) {
+    CAPTURE(zone);
+    for (const char* typed : {"2026-12-24 14:05", "14:05", "yesterday"}) {
+      CHECK(in_zone(zone, typed).find("lacks the time zone") != std::string::npos);
+    }
+    CHECK(in_zone(zone, "2026-12-24 14:05 +0100") == "2026-12-24T13:05:00Z");
+    CHECK(in_zone(zone, "14:05 UTC") == "2026-12-24T14:05:00Z");
+    CHECK(in_zone(zone, "1h ago") == "2026-12-24T11:00:00Z");
+  }
+}
+
+TEST_CASE_FIXTURE(WithoutZoneFiles, "UTC and POSIX zones need no zone file") {
+  for (const std::string zone : {"", "UTC", ":UTC", "GMT", "UTC0", "Etc/UTC", "Zulu"}) {
+    CHECK_MESSAGE(in_zone(zone) == "2026-12-24T14:05:00Z", zone);
+  }
+  CHECK(in_zone("CET-1") == "2026-12-24T13:05:00Z");
+  CHECK(in_zone("EST5EDT") == "2026-12-24T19:05:00Z");
+  CHECK(in_zone("<+0530>-5:30") == "2026-12-24T08:35:00Z");
+}
+
+TEST_CASE_FIXTURE(WithoutZoneFiles, "a zone file is found by its name or its path") {
+  using std::string_literals::operator""s;
+  // RFC 8536 §3: no transitions, and one time type of nine hours with four bytes for its name.
+  std::ofstream{zones.file("Japan")} << "TZif" << std::string(32, '\0') << "\0\0\0\1\0\0\0\4"s
+                                     << "\0\0\x7e\x90\0\0JST\0"s;
+  CHECK(in_zone("Japan") == "2026-12-24T05:05:00Z");
+  CHECK(in_zone(":" + zones.file("Japan")) == "2026-12-24T05:05:00Z");
 }
 
 }  // namespace

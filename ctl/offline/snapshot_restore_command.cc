@@ -27,6 +27,7 @@
 #include "server/backup/restore/restore_point.h"
 #include "server/datadir/new_directory.h"
 #include "server/datadir/snapshot/import_snapshot.h"
+#include "server/datadir/snapshot/snapshot_file.h"
 #include "server/membership/initial_cluster.h"
 
 namespace quorate::ctl::offline {
@@ -39,15 +40,31 @@ Failure failed(const Error& error) {
   return {kExitError, error.message};
 }
 
-// Reports a wrong or missing hash as the other commands do. Scripts for etcdutl may look for its
-// message about a missing hash, so that message follows.
+// Scripts for etcdutl may look for its messages about a wrong or missing hash, so they follow ours.
+constexpr std::string_view kWrongHash = "expected sha256";
+constexpr std::string_view kMissingHash = "snapshot missing hash";
+
+// A file whose first pages are corrupt is refused before the restore checks its hash.
+Failure failed_source(const Error& error, const std::string& argument,
+                      const SourceOptions& options) {
+  if (error.code != Code::data_loss || options.skips_hash_check ||
+      source_kind(argument) != SourceKind::file) {
+    return failed(error);
+  }
+  const auto file = datadir::SnapshotFile::open(argument, datadir::HashCheck::on);
+  if (file || !file.error().message.starts_with(kWrongHash)) return failed(error);
+  return {kExitError, error.message, file.error().message + '\n'};
+}
+
+// Reports a wrong or missing hash as the other commands do.
 Failure failed_file(const Error& error, const SnapshotSource& source,
                     const SourceOptions& options) {
   const bool may_be_of_hash = error.code == Code::data_loss && !options.skips_hash_check;
   const Status intact = may_be_of_hash ? source.check_hash() : Status{};
   if (intact || intact.error().code != Code::data_loss) return failed(source.named(error));
-  const bool lacks_hash = error.message.starts_with("snapshot missing hash");
-  return {kExitError, intact.error().message, lacks_hash ? error.message + '\n' : ""};
+  const bool is_of_etcdutl =
+      error.message.starts_with(kMissingHash) || error.message.starts_with(kWrongHash);
+  return {kExitError, intact.error().message, is_of_etcdutl ? error.message + '\n' : ""};
 }
 
 class SnapshotRestore final : public Command {
@@ -299,7 +316,7 @@ Outcome<> SnapshotRestore::restore_file(const std::string& argument, datadir::Fi
                                         std::ostream& err) {
   if (auto checked = StateFlags::check_for_file(flags(), argument); !checked) return checked;
   const auto source = SnapshotSource::open(argument, source_);
-  if (!source) return failed(source.error());
+  if (!source) return failed_source(source.error(), argument, source_);
   is_encrypted_ = source->is_encrypted();
   const Status done = restore(
       {.snapshot = source->path(),

@@ -203,6 +203,22 @@ class WrongSources(SlipCase):
                 self.assertRegex(errors.pop(), f"^Error: x.log.*{diagnosis}")
         self.assertFalse(self.file("default.etcd").exists())
 
+    def test_a_restore_adds_the_words_of_etcdutl_about_the_hash(self):
+        self.server.put("k", "MARKER")
+        self.line("snapshot save s.db")
+        whole = self.file("s.db").read_bytes()
+        for name, content, words in (
+                ("value", whole.replace(b"MARKER", b"MARKEX"), "expected sha256"),
+                ("gzip", gzip.compress(whole.replace(b"MARKER", b"MARKEX")), "expected sha256"),
+                ("first sector", bytes(512) + whole[512:], "expected sha256"),
+                ("both meta pages", bytes(8192) + whole[8192:], "expected sha256"),
+                ("hash", whole[:-32] + bytes(32), "expected sha256"),
+                ("no hash", whole[:-32], "snapshot missing hash")):
+            self.file("x.db").write_bytes(content)
+            with self.subTest(name):
+                self.assertRegex(self.line("snapshot restore x.db", 1).stderr,
+                                 f"(?m)^Error: x.db .*corrupt.*\n{words}")
+
     def test_a_copy_that_is_only_a_link_is_named_as_one(self):
         self.file("db").symlink_to("../elsewhere/table.db")
         for command in ("snapshot status db", "snapshot restore db", "get k --from-file db"):

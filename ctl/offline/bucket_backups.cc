@@ -252,6 +252,7 @@ Status BucketBackups::add_history(const backup::HistoryFolder& folder) {
     ends_.push_back({origin_of(folder), last});
     histories_.push_back(std::move(history));
   } else if (!history.listing.changes.empty()) {
+    orphans_.push_back({origin_of(folder), last});
     warnings_.push_back(
         fmt::format("{} has changes up to {}, but no snapshot, so it cannot be restored",
                     backup::describe(origin_of(folder)), backup::describe(last)));
@@ -310,12 +311,14 @@ void BucketBackups::set_aside(const History& history, const Stored& object,
 Status BucketBackups::list(History& history, BackupPrefix::TakeFile take_stray) {
   const std::string folder = backup::name_of(history.folder);
   history.listing = {};
-  return prefix_.visit(folder, [&](backup::ForeignFile file) {
+  Status listed = prefix_.visit(folder, [&](backup::ForeignFile file) {
     auto object = backup::parse_stored(file.path.string().substr(folder.size()));
     if (!object) return take_stray(std::move(file));
     object->bytes = file.bytes;
     (object->after ? history.listing.changes : history.listing.snapshots).push_back(*object);
   });
+  backup::sort_by_name(history.listing);
+  return listed;
 }
 
 Result<bool> BucketBackups::take_faults(History& history,
@@ -548,7 +551,16 @@ Result<backup::Catalog> BucketBackups::catalog_of(const History& history,
     found->histories[0].segments = std::move(segments);
   } else if (!segments.empty()) {
     found->other.push_back({.path = prefix_.place_of(backup::name_of(history.folder)),
-                            .fault = "no snapshot belongs to this archive"});
+                            .fault = std::string{backup::kOrphanFault}});
+  }
+  // The histories of a bucket have no Raft log in common, so only their times compare.
+  Clock::Wall newest;
+  for (const backup::HistoryEnd& each : ends_) newest = std::max(newest, each.point.time);
+  for (const auto& [origin, end] : orphans_) {
+    if (end.time <= newest) continue;
+    found->other.push_back(
+        {.path = prefix_.place_of(backup::name_of({origin.cluster, origin.history})),
+         .fault = std::string{backup::kOrphanFault}});
   }
   found->folder = prefix_.place_of();
   found->is_from_bucket = true;

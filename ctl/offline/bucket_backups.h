@@ -108,6 +108,7 @@ class BucketBackups {
   std::vector<History> histories_;           // those with a snapshot; the oldest first
   std::vector<backup::HistoryEnd> ends_;     // of those, before any object was set aside
   std::vector<backup::SnapshotInfo> other_;  // the objects that were set aside
+  std::vector<backup::HistoryEnd> orphans_;  // of the histories without a snapshot
   std::vector<backup::ForeignFile> foreign_;
   std::vector<std::string> warnings_;
   std::string elsewhere_;                  // without histories: a message on where the backups are

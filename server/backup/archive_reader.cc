@@ -253,6 +253,7 @@ Result<SegmentEnd> read_segment(Disk& disk, const Segment& segment) {
         end.last = head.end.index;
         end.start = parse_start(payload);
         if (timing_of(payload) == Timing::exact) end.exact_time = head.end.time;
+        if (has_changes(payload)) end.last_change = head.end;
         return true;
       });
   if (read) return end;

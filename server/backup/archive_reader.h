@@ -54,6 +54,7 @@ struct SegmentEnd {
   StartId start;              // that wrote this block
   Clock::Wall exact_time;     // of the last block that has one
   std::string corruption;     // why the rest cannot be read; empty if a crash explains the rest
+  std::optional<Point> last_change;  // the end of the last intact block that has changes
 };
 
 // Reads and checks all blocks of one segment.

@@ -1,6 +1,7 @@
 #include "server/backup/bucket/bucket_folder.h"
 
 #include <algorithm>
+#include <tuple>
 
 namespace quorate::backup {
 namespace {
@@ -22,6 +23,13 @@ std::string_view key_below(std::string_view key, const std::string& prefix) {
 }
 
 }  // namespace
+
+void sort_by_name(Listing& listing) {
+  for (auto* objects : {&listing.snapshots, &listing.changes}) {
+    std::ranges::stable_sort(
+        *objects, {}, [](const Stored& each) { return std::tie(each.end.index, each.end.time); });
+  }
+}
 
 Result<BucketFolder::Content> BucketFolder::content_of(const s3::Location& location,
                                                        std::size_t pages_max) {
@@ -83,6 +91,7 @@ Result<Listing> BucketFolder::list(const HistoryFolder& folder, Index from) {
   Status listed = visit(folder, kSnapshotsFolder, {}, keep);
   if (listed) listed = visit(folder, kChangesFolder, changes_from(from), keep);
   if (!listed) return listed.error();
+  sort_by_name(listing);
   return listing;
 }
 

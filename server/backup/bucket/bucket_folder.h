@@ -12,6 +12,9 @@
 
 namespace quorate::backup {
 
+// S3 lists objects by name, but `rclone serve s3` lists them by the time of their upload.
+void sort_by_name(Listing& listing);
+
 // Each call waits for the store. Thread: one thread.
 class BucketFolder {
  public:

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ctime>
 #include <sys/stat.h>
+#include <tuple>
 
 #include "common/fs/posix_disk.h"
 #include "common/text/go_text.h"
@@ -31,6 +32,47 @@ void add_stray_segment(const std::filesystem::path& archive, const DirItem& file
   catalog.other.push_back({.path = archive / file.name, .fault = std::move(fault)});
 }
 
+// The point at which an archive reached its last state; the blocks of an idle member add nothing.
+// Nothing if that is unknown, because a segment is renamed or corrupt.
+std::optional<Point> last_change_in(Disk& disk, const std::filesystem::path& archive,
+                                    std::size_t file_count) {
+  const auto segments = list_segments(disk, archive);
+  if (!segments || segments->size() != file_count) return std::nullopt;
+  Point beginning{};
+  for (auto each = segments->rbegin(); each != segments->rend(); ++each) {
+    const auto end = read_segment(disk, *each);
+    if (!end || !end->corruption.empty()) return std::nullopt;
+    if (end->last_change) return end->last_change;
+    if (const auto& after = each->after) beginning = {*after, {}, each->first_time};
+  }
+  return beginning;
+}
+
+// A later state may have a lower index, as after a restore. It may also have an earlier time, if
+// the history's member has lagged. But an archive that ended before the history's oldest snapshot
+// is from the past, whatever its index.
+bool may_be_newer(const Point& orphan, const History& history) {
+  const Point last = last_point_of(history);
+  return orphan.time > last.time ||
+         (orphan.index > last.index && orphan.time >= history.snapshots.front().point.time);
+}
+
+// A member that is lost before its first snapshot leaves such an archive. It is a fault only if it
+// may be newer than all histories.
+void add_orphan(Disk& disk, const std::filesystem::path& archive, std::size_t file_count,
+                Catalog& catalog) {
+  const auto end = last_change_in(disk, archive, file_count);
+  const bool is_outdated = end && std::ranges::any_of(catalog.histories, [&](const History& each) {
+                             return !may_be_newer(*end, each);
+                           });
+  if (is_outdated) {
+    catalog.leftovers.push_back(archive.string() + " is left out: no snapshot belongs to this " +
+                                "archive, and it has no later change than the other backups");
+  } else {
+    catalog.other.push_back({.path = archive, .fault = std::string{kOrphanFault}});
+  }
+}
+
 // Finds archives without a snapshot, renamed ones, segments that somebody has compressed or
 // renamed, and unfinished copies.
 Status find_stray_files(Disk& disk, Catalog& catalog) {
@@ -41,17 +83,19 @@ Status find_stray_files(Disk& disk, Catalog& catalog) {
     if (copy_target(item.name).ends_with(".db"))
       catalog.leftovers.push_back(harmless_leftover(path));
     if (item.is_file) continue;
-    const auto files = disk.list(path);
+    auto files = disk.list(path);
     if (!files) continue;  // lost+found, or no directory
     const auto history = std::ranges::find(catalog.histories, path, [&](const History& each) {
       return archive_path(catalog.folder, each.origin.history);
     });
+    std::erase_if(*files, [](const DirItem& each) {
+      return each.name.find(kSegmentEnding) == std::string::npos;
+    });
+    if (history == catalog.histories.end()) {
+      if (!files->empty()) add_orphan(disk, path, files->size(), catalog);
+      continue;
+    }
     for (const DirItem& file : *files) {
-      if (file.name.find(kSegmentEnding) == std::string::npos) continue;
-      if (history == catalog.histories.end()) {
-        catalog.other.push_back({.path = path, .fault = "no snapshot belongs to this archive"});
-        break;
-      }
       if (!segment_number(file.name)) add_stray_segment(path, file, *history, catalog);
     }
   }
@@ -221,6 +265,21 @@ Result<std::vector<Span>> spans_of(const History& history, Clock::Wall now) {
     spans.push_back(times.finish(end->reached, std::move(end->gap)));
   }
   return spans;
+}
+
+Point last_point_of(const History& history) {
+  const Point& snapshot = history.snapshots.back().point;
+  PosixDisk disk;
+  for (auto each = history.segments.rbegin(); each != history.segments.rend(); ++each) {
+    if (!each->after) continue;
+    const auto end = walk_archive(disk, {*each}, {*each->after, {}, {}},
+                                  [](auto&&...) -> Result<bool> { return true; });
+    if (!end || end->reached.time == Clock::Wall{}) continue;
+    const Point& last = end->reached;
+    return std::tie(last.index, last.time) > std::tie(snapshot.index, snapshot.time) ? last
+                                                                                     : snapshot;
+  }
+  return snapshot;
 }
 
 bool may_differ(const Origin& one, const Origin& other) {

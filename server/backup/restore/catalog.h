@@ -49,7 +49,7 @@ struct Catalog {
   std::filesystem::path folder;
   std::vector<History> histories;   // the history with the oldest snapshot first
   std::vector<SnapshotInfo> other;  // files without a label, and unreadable ones
-  // A message for each unfinished copy of a file that no restore needs.
+  // A message for each unfinished copy of a file, and each orphan, that no restore needs.
   std::vector<std::string> leftovers{};
   // A bucket has the changes of the whole cluster, and gets nothing while the cluster is idle.
   bool is_from_bucket = false;
@@ -79,6 +79,12 @@ struct Span {
 // Reads and checks the whole archive of the history. Times after `now` are from a wrong clock.
 [[nodiscard]] Result<std::vector<Span>> spans_of(const History& history,
                                                  Clock::Wall now = Clock::Wall::max());
+
+// Reads only the last segment, so it also finds a state behind a gap.
+[[nodiscard]] Point last_point_of(const History& history);
+
+// An orphan is an archive without a snapshot. Only its end says whether a restore may pass over it.
+inline constexpr std::string_view kOrphanFault = "no snapshot belongs to this archive";
 
 // Members of one cluster have the same data. Two histories of one member, or of two clusters, may
 // differ in everything.

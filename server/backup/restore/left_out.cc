@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <tuple>
 
 #include "common/fs/posix_disk.h"
 #include "common/text/typed_time.h"
@@ -11,22 +10,6 @@ namespace quorate::backup {
 namespace {
 
 constexpr std::size_t kNamedFilesMax = 10;
-
-// Reads only the last segment, so it also finds a state behind a gap.
-Point last_point_of(const History& history) {
-  const Point& snapshot = history.snapshots.back().point;
-  PosixDisk disk;
-  for (auto each = history.segments.rbegin(); each != history.segments.rend(); ++each) {
-    if (!each->after) continue;
-    const auto end = walk_archive(disk, {*each}, {*each->after, {}, {}},
-                                  [](auto&&...) -> Result<bool> { return true; });
-    if (!end || end->reached.time == Clock::Wall{}) continue;
-    const Point& last = end->reached;
-    return std::tie(last.index, last.time) > std::tie(snapshot.index, snapshot.time) ? last
-                                                                                     : snapshot;
-  }
-  return snapshot;
-}
 
 std::vector<HistoryEnd> history_ends(const Catalog& catalog) {
   if (catalog.is_from_bucket) return catalog.ends;

@@ -9,6 +9,7 @@ import subprocess
 
 from archive_test import ArchiveCase, main_in_namespace
 from support.cases.member_case import lines_of, stop
+from support.cluster import leader_of
 from support.ctl import endpoints, run_ctl
 from support.namespaces import is_in_namespaces
 from support.waiting import wait_for
@@ -169,6 +170,25 @@ class CopyTest(FilesCase):
         self.assertEqual(done.returncode, 0)
         self.assertIn("only the snapshots can be restored", done.stderr)
         self.assertIn("only the snapshots can be restored", self.refused("--revision=2"))
+
+    def test_an_archive_without_a_snapshot_is_a_fault_only_while_it_may_be_newer(self):
+        stays, *others = self.archiving("abc")
+        self.await_archived(stays.put("colour", "blue"))
+        stop(stays)
+        wait_for("there is a leader", lambda: leader_of(others))
+        self.await_archived(others[0].put("colour", "green"), "b")
+        for member in others:
+            stop(member)
+        for path in glob.glob(f"{self.folder}/[bc]-*.db"):
+            os.remove(path)
+        self.assertIn("no snapshot belongs to this archive", self.check(1))
+        self.assertIn("may be newer", self.refused())
+
+        others[1].spawn("--backup-dir=", "--backup-continuous=false")
+        stays.start()
+        self.await_archived(stays.put("colour", "red"))
+        self.assertEqual(self.check(0).count("no snapshot belongs to this archive"), 2)
+        self.assertEqual(self.restored().get("colour"), "red")
 
     def test_a_leftover_of_rsync_is_a_fault_only_until_its_file_is_complete(self):
         self.with_segments(["blue"])

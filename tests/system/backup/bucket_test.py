@@ -367,6 +367,36 @@ class Keeping(BucketCase):
             self.assertNotIn("later history", error)
         self.assertEqual(os.listdir(self.path("tmp")), [])
 
+    def test_changes_without_a_snapshot_block_a_restore_only_while_they_are_newer(self):
+        live = self.single(*self.flags)
+        self.await_uploaded(live.put("who", "first"))
+        kept = set(self.keys("/snapshots/"))
+        lost = self.single(*self.flags, name="lost")
+        wait_for("a second history", lambda: len(self.histories()) == 2, pause=0.3)
+        for _ in range(10):
+            revision = lost.put("who", "lost")
+        self.await_uploaded(revision)
+        lost.stop()
+        for key in set(self.keys("/snapshots/")) - kept:
+            self.store.ask("DELETE", f"/{self.bucket}/{key}")
+        for words in (("status",), ("restore", "--dry-run")):
+            self.assertIn("may be newer", self.fails("snapshot", *words, self.url, self.identity))
+        self.succeeds("snapshot", "restore", "--dry-run", self.url, self.identity,
+                      f"--history={self.histories()[0]['history']}")
+
+        before = set(self.keys())
+        newer = self.single(*self.flags, name="newer")
+        wait_for("a newer history", lambda: len(self.histories()) == 2, pause=0.3)
+        newer.stop()
+        self.succeeds("snapshot", "status", self.url, self.identity)
+        for key in set(self.keys()) - before:
+            self.store.ask("DELETE", f"/{self.bucket}/{key}")
+
+        self.await_uploaded(live.put("who", "later"))
+        self.assertIn("but no snapshot",
+                      self.succeeds("snapshot", "status", self.url, self.identity))
+        self.assertEqual(self.restored().get("who"), "later")
+
     def test_deleted_backups_are_uploaded_again(self):
         live = self.single(*self.flags)
         self.await_uploaded(live.put("k", "v"))

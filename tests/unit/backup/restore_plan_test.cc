@@ -101,6 +101,76 @@ TEST_CASE_FIXTURE(ArchivedBackups, "a restore does not pass over a renamed segme
   CHECK(plan({.history = kHistory}).value().end.index == Index{10});
 }
 
+// The history leads from entry 10 on day 1 to entry 12 on day 2. Another archive has no snapshot.
+struct WithOrphan : ArchivedBackups {
+  WithOrphan() { std::filesystem::create_directory(orphan); }
+  static std::string change(std::uint64_t index, Clock::Wall time) {
+    const std::vector rows{backend::testing::put_row(2, "k", "orphaned")};
+    replica::BackendBatch batch = backend::testing::batch_of(rows, index);
+    batch.after = Index{index - 1};
+    return encode_block(batch, time, {}).bytes;
+  }
+  static std::string idle(std::uint64_t after, std::uint64_t index, Clock::Wall time) {
+    return encode_empty_block(Index{after}, {Index{index}, Revision{3}, time}, Timing::prompt);
+  }
+  void write(std::uint64_t number, const std::string& blocks) const {
+    std::ofstream{segment_path(orphan, number)} << encode_segment_header({}) << blocks;
+  }
+  // Either way, the operator hears of the archive, and can restore the history by its name.
+  [[nodiscard]] bool blocks_restore() const {
+    const auto planned = plan();
+    const std::string said = planned ? planned->warnings.at(0) : planned.error().message;
+    CHECK(said.starts_with(orphan.string()));
+    CHECK(plan({.history = kHistory}).value().end.index == Index{12});
+    return !planned;
+  }
+
+  std::filesystem::path orphan = archive_path(path, kOtherHistory);
+};
+
+TEST_CASE_FIXTURE(WithOrphan, "an archive without a snapshot blocks only if it may be newer") {
+  const struct {
+    const char* name;
+    std::string blocks;
+    bool may_be_newer;
+  } cases[] = {{"a member that was lost earlier", change(11, day(1)), false},
+               {"a member with the same last change", change(12, day(2)), false},
+               {"a member that went on idle", change(12, day(2)) + idle(12, 13, day(3)), false},
+               {"a member that was lost before any change", idle(11, 11, day(1)), false},
+               {"a member that was lost before any block", "", false},
+               {"a longer life of the cluster before this one", change(99, day(0)), false},
+               {"a member that went on", change(13, day(3)), true},
+               {"a member that was ahead", change(13, day(1)), true},
+               {"an idle member that was ahead", idle(13, 13, day(1)), true},
+               {"a shorter life of the cluster after this one", change(2, day(3)), true},
+               {"an idle life of the cluster after this one", idle(2, 2, day(3)), true}};
+  for (const auto& each : cases) {
+    INFO(std::string{each.name});
+    write(1, each.blocks);
+    CHECK(blocks_restore() == each.may_be_newer);
+  }
+}
+
+TEST_CASE_FIXTURE(WithOrphan, "the last change of an archive may precede its last segment") {
+  write(1, idle(1, 1, day(1)) + change(2, day(3)));
+  write(2, "");
+  CHECK(blocks_restore());
+  write(1, change(12, day(2)));
+  write(2, idle(12, 12, day(3)));
+  CHECK_FALSE(blocks_restore());
+}
+
+TEST_CASE_FIXTURE(WithOrphan, "an archive without a snapshot blocks if its end is unknown") {
+  std::string last = change(12, day(1));
+  write(1, change(11, day(1)) + last.substr(0, last.size() - 1));
+  CHECK_FALSE(blocks_restore());  // a crash cuts the last block
+  write(1, change(11, day(1)) + last.replace(last.find("orphaned"), 1, "O"));
+  CHECK(blocks_restore());
+  write(1, change(11, day(1)));
+  std::ofstream{orphan / "00000002.changes.gz"} << "packed";
+  CHECK(blocks_restore());
+}
+
 TEST_CASE_FIXTURE(ArchivedBackups, "the operator chooses if a member has gone on alone") {
   const Origin peer{kOtherHistory, "b", ClusterId{1}, MemberId{3}};
   REQUIRE(add(11, day(2), Trigger::schedule, peer).has_value());

@@ -333,13 +333,20 @@ from_conda_forge() {
 }
 
 # object_store: a store that speaks S3, from conda-forge, under build/stores; sets QUORATE_STORES.
-# QUORATE_STORE=seaweedfs chooses that one instead of MinIO.
+# QUORATE_STORE=seaweedfs or rclone chooses that one instead of MinIO.
 object_store() {
+  [ "${QUORATE_STORE:-}" != rclone ] || need_rclone
   local package=minio-server program=minio
   [ "${QUORATE_STORE:-}" != seaweedfs ] || package=seaweedfs program=weed
   local dir=$root/build/stores/$package
   export QUORATE_STORES=$dir/bin
   from_conda_forge "$package" "$dir" "$program"
+}
+
+# need_rclone: a second store, under build/stores; sets QUORATE_RCLONE.
+need_rclone() {
+  export QUORATE_RCLONE=$root/build/stores/rclone/bin
+  from_conda_forge rclone "$root/build/stores/rclone" rclone
 }
 
 # need_helm: for the tests of the chart, under build/helm; sets QUORATE_HELM.

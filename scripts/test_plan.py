@@ -22,6 +22,7 @@ from typing import Any
 PROGRAMS = {
     "npm_clients": ["npm_etcd3_*", "revoked_clients"],
     "object_store": ["alerts_fire", "bucket_*", "helm", "restore_point", "soak*"],
+    "need_rclone": ["rclone"],
     "need_helm": ["chart*", "helm"],
     "need_chromium": ["ui_*"],
     "need_shells": ["ctl_completion"],

@@ -124,6 +124,10 @@ Status Client::list(const ListQuery& query, FunctionRef<bool(Page)> take) {
     };
     const auto response = transport_.send({.method = "GET", .query = fields, .check = parse});
     if (!response) return response.error();
+    // `rclone serve s3` ignores start-after unless an object has that key.
+    std::erase_if(page->objects, [&](const Object& each) {
+      return !query.after.empty() && each.key <= query.after;
+    });
     const std::string next = page->next;
     const bool is_empty = page->objects.empty() && page->folders.empty();
     if ((!is_empty && !take(std::move(*page))) || next.empty()) return {};

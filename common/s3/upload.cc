@@ -54,6 +54,8 @@ Status Upload::send_part() {
   if (id_.empty()) {
     const auto take_id = [this](const http::Response& response) {
       id_ = xml_text(response.body, "InitiateMultipartUploadResult.UploadId");
+      // `rclone serve s3` has another name for the root.
+      if (id_.empty()) id_ = xml_text(response.body, "InitiateMultipartUpload.UploadId");
       return id_.empty() ? Error{Code::unavailable, "the object storage did not start the upload"}
                          : Status{};
     };

@@ -1,6 +1,7 @@
 """A real store that speaks S3, on loopback, and a proxy before it that counts and misbehaves.
 
-QUORATE_STORES names the folder with the programs, and QUORATE_STORE chooses minio or seaweedfs.
+QUORATE_STORE chooses minio, seaweedfs or rclone. QUORATE_STORES names the folder with the program;
+for rclone, QUORATE_RCLONE does.
 """
 
 import contextlib
@@ -23,8 +24,9 @@ from support.waiting import WAIT_SECONDS, Wrong, paused, wait_for
 KEY_ID, SECRET = "tester", "never-in-a-log/0123+abc"
 KMS_KEY = "backups"  # only MinIO has it
 KIND = os.environ.get("QUORATE_STORE", "minio")
-PROGRAM = os.path.join(os.environ.get("QUORATE_STORES", "/nonexistent"),
-                       {"minio": "minio", "seaweedfs": "weed"}[KIND])
+VARIABLE = "QUORATE_RCLONE" if KIND == "rclone" else "QUORATE_STORES"
+PROGRAM = os.path.join(os.environ.get(VARIABLE, "/nonexistent"),
+                       {"minio": "minio", "seaweedfs": "weed", "rclone": "rclone"}[KIND])
 IS_INSTALLED = os.access(PROGRAM, os.X_OK)
 
 
@@ -39,7 +41,8 @@ class Store:
         self._directory = tempfile.TemporaryDirectory(prefix="quorate-store-")
         self.port = free_port()
         folder = self._directory.name
-        command = self._minio(folder) if KIND == "minio" else self._seaweedfs(folder)
+        command = {"minio": self._minio, "seaweedfs": self._seaweedfs,
+                   "rclone": self._rclone}[KIND](folder)
         environment = {"HOME": folder, "MINIO_ROOT_USER": KEY_ID, "MINIO_ROOT_PASSWORD": SECRET,
                        "MINIO_UPDATE": "off", "MINIO_BROWSER": "off",
                        "MINIO_CALLHOME_ENABLE": "off", "MINIO_DOMAIN": "store.test",
@@ -56,6 +59,11 @@ class Store:
 
     def _minio(self, folder):
         return [PROGRAM, "server", "--quiet", f"--address=127.0.0.1:{self.port}", f"{folder}/data"]
+
+    def _rclone(self, folder):
+        os.mkdir(f"{folder}/data")
+        return [PROGRAM, "serve", "s3", f"--addr=127.0.0.1:{self.port}",
+                f"--auth-key={KEY_ID},{SECRET}", f"{folder}/data"]
 
     def _seaweedfs(self, folder):
         with open(f"{folder}/s3.json", "w", encoding="ascii") as file:

@@ -91,6 +91,7 @@ process_tests = {
   'backup/bucket_loss' : {'args' : with_ctl, 'timeout' : 180},
   'backup/bucket_repair' : {'args' : with_ctl, 'timeout' : 300},
   'backup/bucket_restore' : {'args' : with_ctl, 'timeout' : 300, 'suite' : ['slow', 'release']},
+  'backup/bucket_store' : {'name' : 'rclone', 'args' : with_ctl, 'env' : ['QUORATE_STORE=rclone']},
   'backup/restore_disk' : {'args' : with_ctl},
   'backup/restore_point' : {'args' : with_ctl, 'timeout' : 180},
   # scripts/release-check runs it with a sanitized quoratectl.
@@ -218,6 +219,7 @@ foreach path, options : process_tests
     name,
     python,
     args : ['-B', files(path + '_test.py'), '--server', quorate] + options.get('args', []),
+    env : options.get('env', []),
     suite : options.get('suite', 'slow'),
     timeout : options.get('timeout', 120),
     kwargs : schedule.get(name, {}),

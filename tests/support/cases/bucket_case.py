@@ -100,7 +100,7 @@ class BucketCase(member_case.MemberCase):
 
 def main(side_by_side=False):
     if not object_store.IS_INSTALLED or not shutil.which("age") or not shutil.which("zstd"):
-        skip(f"needs {object_store.KIND} in QUORATE_STORES, age and zstd")
+        skip(f"needs {object_store.KIND} in {object_store.VARIABLE}, age and zstd")
     BucketCase.store = Store()
     try:
         member_case.main(side_by_side)

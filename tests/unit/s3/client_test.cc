@@ -86,6 +86,17 @@ TEST_CASE("a listing goes on past empty pages") {
   CHECK_FALSE(Bucket{{listing("", "t1"), listing("", "")}}.client.is_folder({"b", "p"}).value());
 }
 
+TEST_CASE("a listing begins after its key, even if the store ignores that") {
+  Bucket bucket{{listing("a", "t1"), listing("b", "t2"), listing("c", "")}};
+  std::string keys;
+  const Status listed = bucket.client.list({.prefix = "", .after = "b"}, [&](const s3::Page& page) {
+    for (const s3::Object& each : page.objects) keys += each.key;
+    return true;
+  });
+  CHECK(listed.has_value());
+  CHECK(keys == "c");
+}
+
 TEST_CASE("a listing that goes in a circle fails") {
   Bucket bucket{{listing("a", "t1"), listing("b", "t2"), listing("a", "t1")}};
   const Status listed = bucket.client.list({}, [](const s3::Page&) { return true; });

@@ -5,12 +5,17 @@
 #include <unistd.h>
 
 #include "common/fs/descriptor.h"
+#include "common/sys/disk_space.h"
 #include "common/text/go_text.h"
 
 namespace quorate {
 namespace {
 
+// libstdc++ reports a full disk as EIO.
 Error cannot_copy(const std::filesystem::path& from, const std::filesystem::path& to, int cause) {
+  constexpr std::uint64_t kFullBytes = 1 << 20;
+  const auto disk = disk_space(to);
+  if (cause == EIO && disk && disk->free_bytes < kFullBytes) cause = ENOSPC;
   return {Code::unavailable,
           "cannot copy " + from.string() + " to " + to.string() + ": " + go_errno(cause)};
 }

@@ -209,8 +209,8 @@ bool has_zone_file(std::string_view zone) {
 
 // If glibc cannot resolve TZ, it silently uses UTC. That is right only for the names of UTC.
 bool is_zone_missing() {
-  constexpr std::array<std::string_view, 9> kNamesOfUtc{
-      "", "Z", "UTC", "utc", "UCT", "Universal", "Zulu", "GMT", "Greenwich"};
+  constexpr std::array<std::string_view, 10> kNamesOfUtc{
+      "", "Z", "UTC", "utc", "UCT", "Universal", "Zulu", "GMT", "gmt", "Greenwich"};
   const char* const value = ::secure_getenv("TZ");
   std::string_view zone = value == nullptr ? "" : value;
   if (zone.starts_with(':')) zone.remove_prefix(1);

@@ -139,7 +139,7 @@ class Review {
     if (values_before_comment(text).empty()) return;
     warn(setting, text,
          "The # and the text after it are part of the value. If that is a comment, move it to a "
-         "line of its own.");
+         "line of its own. If a directory or a file already has this name, rename that first.");
   }
 
   void look_at_number(const ServerFlag& flag, const std::string& typed) {

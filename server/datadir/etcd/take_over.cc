@@ -92,9 +92,19 @@ Status clear_failed_start(const Layout& place, const Log& log) {
   return {};
 }
 
-// A file that differs from table.db is kept, whatever it holds: it may be a user's only backup.
+// After a crash, a part of the backend's state is only in table.db-wal.
+bool has_pages_ahead(const Layout& place) {
+  constexpr std::uintmax_t kWriteAheadHeaderBytes = 32;  // https://sqlite.org/fileformat.html
+  std::error_code missing;
+  const std::uintmax_t bytes = fs::file_size(place.backend.string() + "-wal", missing);
+  return !missing && bytes > kWriteAheadHeaderBytes;
+}
+
+// A file that differs from the backend is kept, whatever it holds: it may be a user's only backup.
 Status clear_backend_copy(const Layout& place, const Log& log) {
-  if (PosixDisk disk; stands_for_backend(place.etcd_backend)) {
+  const bool may_be_older = has_pages_ahead(place) && is_sqlite_database(place.etcd_backend) &&
+                            !backend::is_relinking(place.backend);
+  if (PosixDisk disk; !may_be_older && stands_for_backend(place.etcd_backend)) {
     if (backend::make_hard_link(place.backend)) return {};
     return remove_durably(disk, place.etcd_backend);
   }
@@ -108,24 +118,19 @@ Status clear_backend_copy(const Layout& place, const Log& log) {
 }
 
 // False if table.db-wal or the WAL has writes that would change the data of snap/db, or may have.
-bool is_link_up_to_date(const Layout& place, const wal::Contents& log) try {
-  constexpr std::uintmax_t kWriteAheadHeaderBytes = 32;  // https://sqlite.org/fileformat.html
-  std::error_code missing;
-  const std::uintmax_t write_ahead_bytes = fs::file_size(place.backend.string() + "-wal", missing);
-  if (!missing && write_ahead_bytes > kWriteAheadHeaderBytes) return false;
+bool is_link_up_to_date(const Layout& place) try {
+  const auto log = wal::read_closed_log(place.wal);
+  if (!log || has_pages_ahead(place)) return false;
   backend::Database link{place.etcd_backend.string(), backend::Database::Access::read};
-  return backend::meta_of(link).applied.value() == log.start_index.value() + log.entries.size();
+  return backend::meta_of(link).applied.value() >= log->start_index.value() + log->entries.size();
 } catch (const backend::SqliteError&) {
   return false;
 }
 
 // Nothing proves that snap/db is the file that table.db was. It may be a backup, and then the
-// member's later writes would spoil the only copy. A WAL that begins at the first entry needs no
-// such file: the start moves snap/db aside, and replays the WAL.
-Status take_data_from_link(const Layout& place, const Log& log, Start start) {
-  const auto contents = wal::read_closed_log(place.wal);
-  if (!contents || !is_link_up_to_date(place, *contents)) {
-    if (start != Start::none && contents && contents->start_index == Index{}) return {};
+// member's later writes would spoil the only copy.
+Status take_data_from_link(const Layout& place, const Log& log) {
+  if (!is_link_up_to_date(place)) {
     const auto kept = copy_snap_aside(place);
     if (!kept) {
       return Error{kept.error().code,
@@ -133,7 +138,7 @@ Status take_data_from_link(const Layout& place, const Log& log, Start start) {
                        kept.error().message + ". Free space for the copy. If that file is this " +
                        "member's own backend, you may instead rename it to table.db"};
     }
-    log.warn("member/snap/db does not end where the WAL ends; kept a copy, in case it is a backup",
+    log.warn("member/snap/db may lack later writes; kept a copy, in case it is a backup",
              {{"path", (*kept / "snap" / "db").string()}});
   }
   PosixDisk disk;
@@ -199,7 +204,7 @@ Status claim_backend(const Layout& place, const Log& log, Start start) {
   (void)Descriptor::open(place.backend, O_RDWR);
   const bool is_in_link = name_with_data(place.backend) != place.backend;
   if (std::error_code ignored; fs::exists(place.backend, ignored) || has_log(place)) {
-    return is_in_link ? take_data_from_link(place, log, start) : check_not_overwritten(place);
+    return is_in_link ? take_data_from_link(place, log) : check_not_overwritten(place);
   }
   // An operator may have deleted table.db and the WAL to wipe the member, and the start then moves
   // snap/db aside. But --force-new-cluster asks to keep the data.

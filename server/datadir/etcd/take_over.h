@@ -27,13 +27,12 @@ enum class Snap : std::uint8_t {
 // Fails if the directory holds data of both programs. Requires: has_etcd_data(place).
 Status check_only_etcds(const Layout& place);
 
-// forced: with --force-new-cluster. none: a command works on the directory, and replays no WAL.
-enum class Start : std::uint8_t { usual, forced, none };
+enum class Start : std::uint8_t { usual, forced };  // forced: with --force-new-cluster
 
 // Calls check_not_overwritten(), and gives table.db its data back if only snap/db has it. Call
 // before SQLite opens the backend for writing: it deletes the table.db-wal of an empty table.db.
 // Requires, as does the next function: the caller holds DIR/LOCK.
-Status claim_backend(const Layout& place, const Log& log, Start start);
+Status claim_backend(const Layout& place, const Log& log, Start start = Start::usual);
 
 // Makes snap/db the link again, unless it is etcd's. A file with data of its own moves aside.
 void repair_guard(const Layout& place, const Log& log);

@@ -335,7 +335,7 @@ Status ToEtcd::write_log(const Layout& parts) const {
 }
 
 Result<GivenBack> give_back_locked(const Layout& place, Progress progress) try {
-  if (const Status own = claim_backend(place, Log{}, Start::none); !own) return own.error();
+  if (const Status own = claim_backend(place, Log{}); !own) return own.error();
   if (has_etcd_data(place)) {
     const Status alone = check_only_etcds(place);
     return alone ? Result<GivenBack>{GivenBack{}} : alone.error();

@@ -18,7 +18,7 @@ Status defragment(const Layout& place, const Log& log) {
   }
   const auto lock = ExclusiveLock::take_with_log(place);
   if (!lock) return lock.error();
-  if (const Status own = etcd::claim_backend(place, log, etcd::Start::none); !own) return own;
+  if (const Status own = etcd::claim_backend(place, log); !own) return own;
   etcd::repair_guard(place, log);  // a second file would keep its size
   try {
     backend::Options options;

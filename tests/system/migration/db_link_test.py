@@ -290,16 +290,11 @@ class DbLinkTest(SnapshotCase):
         self.assertEqual(self.findings(member), [])
 
     def test_a_backup_in_the_place_of_a_lost_backend_is_kept_before_the_wal_changes_it(self):
-        self.save(self.stopped().start())
-        member, _ = self.restored("s.db")  # its WAL cannot replace the backend
-        member.stop()
-        backup = self.read("b/member/table.db")
-        member.start().put("colour", "green")
-        member.stop()
-        self.shell("rm b/member/table.db b/member/snap/db")
-        self.write("b/member/snap/db", backup)
+        member, earlier, _ = self.two_moments()
+        os.remove(self.path(TABLE))
+        self.write(DB, earlier)
         self.assertEqual(member.start().get("colour"), "green")
-        self.assertEqual(self.read("b/member/kept-etcd-1/snap/db"), backup)
+        self.assertEqual(self.kept(), [earlier])
 
     def test_a_backup_in_the_place_of_a_lost_backend_is_kept_before_sqlite_changes_it(self):
         member = self.stopped()
@@ -311,6 +306,29 @@ class DbLinkTest(SnapshotCase):
         backup = self.read(DB)
         self.ctl("defrag", "--data-dir=a")
         self.assertEqual(self.kept(), [backup])
+
+    def test_a_copy_of_table_db_is_kept_while_table_db_wal_has_later_writes(self):
+        member = self.stopped()
+        backup = self.read(DB)
+        shell = member.open_shell("CREATE TABLE extra(x);")
+        shell.kill()
+        shell.communicate()
+        os.remove(self.path(DB))
+        self.write(DB, backup)
+        self.assertEqual(self.read(TABLE), backup)
+        self.ctl("defrag", "--data-dir=a")
+        self.assertEqual(self.kept(), [backup])
+
+    def test_a_short_wal_does_not_hide_a_backup_in_the_place_of_its_backend(self):
+        member = self.stopped().start()
+        member.put_many((str(number), "") for number in range(10))
+        member.stop()
+        self.shell(f"cp {DB} saved.db; rm -r a")
+        member.start().stop()
+        self.shell(f"rm {TABLE}; mv saved.db {DB}")
+        self.assertIn("restore a snapshot", self.refusal(member, "--force-new-cluster"))
+        self.assertEqual(self.ctl("snapshot", "get", TABLE, "colour", "--skip-hash-check"),
+                         b"colour\nblue\n")
 
     def test_defrag_repairs_the_link_of_a_copy_with_two_files(self):
         self.stopped()

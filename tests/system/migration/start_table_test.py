@@ -13,6 +13,7 @@ from pathlib import Path
 from support.cases.member_case import main
 from support.cases.snapshot_case import SnapshotCase
 from support.cluster import start_all
+from support.encoding import key_value
 from support.waiting import wait_for
 
 DB, TABLE = "a/member/snap/db", "a/member/table.db"
@@ -25,7 +26,7 @@ TABLES = {
 }
 WALS = {"present": "", "missing": "rm -r a/member/wal"}
 SNAPS = {
-    "hard link": "",
+    "hard link": f"rm {DB}; ln {TABLE} {DB}",
     "symbolic link": f"ln -sf ../table.db {DB}",
     "missing": f"rm {DB}",
     "empty": f"rm {DB}; : >{DB}",
@@ -43,7 +44,7 @@ REFUSES = "a refusal"
 def expected_outcome(table, wal, snap, flag):
     if snap == "snapshot":
         return REFUSES
-    if wal == "present":  # it begins at the first entry, so it alone has all data
+    if wal == "present":  # it begins at the first entry, so it can continue any earlier state
         return "green"
     if table != "missing":
         return REFUSES
@@ -73,7 +74,8 @@ class Table(SnapshotCase):
         names = " ".join(member.name for member in members)
         members[0].put("colour", "grey")
         self.save(members[0])
-        members[0].put("colour", "red")
+        members[0].ask("kv/txn", {"success": [{"request_put": key_value("colour", "red")},
+                                              {"request_put": key_value("other life", "saved")}]})
         self.end(members)
         self.shell(f"cp {TABLE} other.db; rm -r {names}")  # the same flags give the same IDs
         self.live(members, "yellow")
@@ -101,18 +103,26 @@ class Table(SnapshotCase):
         self.assertEqual(member.process.returncode, 1, member.log_tail())
         return REFUSES
 
-    def follow_remedy(self, member, table, snap):
+    def follow_remedy(self, member, table, wal, snap):
         refusal = member.log().splitlines()[-1]
+        if "the history of this member differs" in refusal:
+            self.assertIn("empty data directory", refusal)
+            self.shell("rm -r a")
+            self.assertEqual(self.outcome(member), "green")
+            return
+        source, flags, colour = DB, ["--skip-hash-check"], COLOURS.get(snap)
         if snap == "snapshot":
             self.assertIn("run `quoratectl snapshot restore` on it", refusal)
-            source, flags = DB, []
-        elif table == "missing":
+            flags = []
+        elif table == "missing" and wal == "missing":
             self.assertIn("run `quoratectl snapshot restore --skip-hash-check` on it", refusal)
-            source, flags = DB, ["--skip-hash-check"]
         else:
             self.assertRegex(refusal, "restore a snapshot, or .* table.db with --skip-hash-check")
-            source, flags = ("s.db", []) if table == "empty" else (TABLE, ["--skip-hash-check"])
-        colour = COLOURS[{DB: snap, "s.db": "snapshot"}.get(source, "hard link")]
+            source = TABLE
+            if table in ("intact", "symbolic link"):
+                colour = "green"
+            elif colour is None:
+                source, flags, colour = "s.db", [], COLOURS["snapshot"]
         self.restore(source, self.restored, "--initial-cluster-token=restored", *flags)
         self.assertEqual(self.restored.start().get("colour"), colour)
 
@@ -128,9 +138,14 @@ class Table(SnapshotCase):
         # A link or an exact copy may go only if the member has its data.
         if saved and not (COLOURS[snap] == "green" and outcome == "green" and wal == "present"):
             self.assertTrue(saved in self.contents(), "the data of snap/db is lost")
-        self.assertEqual(outcome, expected_outcome(table, wal, snap, self.flag), member.log_tail())
+        expected = [expected_outcome(table, wal, snap, self.flag)]
+        if table in ("missing", "empty") and wal == "present" and snap == "other life":
+            # The backup takes the backend's place. Elections decide whether its term fits the WAL.
+            expected.append(REFUSES)
+            self.assertTrue(outcome == REFUSES or member.get("other life") == "saved")
+        self.assertIn(outcome, expected, member.log_tail())
         if outcome == REFUSES:
-            self.follow_remedy(member, table, snap)
+            self.follow_remedy(member, table, wal, snap)
         else:
             self.assertTrue(os.path.samefile(self.path(DB), self.path(TABLE)))
 

@@ -106,7 +106,7 @@ class Table(SnapshotCase):
     def follow_remedy(self, member, table, wal, snap):
         refusal = member.log().splitlines()[-1]
         if "the history of this member differs" in refusal:
-            self.assertIn("empty data directory", refusal)
+            self.assertIn("data directory away, and start it with --join", refusal)
             self.shell("rm -r a")
             self.assertEqual(self.outcome(member), "green")
             return

@@ -60,7 +60,8 @@ class Table(SnapshotCase):
         subprocess.run(["sh", "-ec", "\n".join(lines)], cwd=self.directory, check=True)
 
     def live(self, members, colour):
-        start_all(members)
+        start_all(members[:2])  # a latecomer gets a snapshot, so its WAL lacks the first entries
+        start_all(members[2:])
         members[0].put("colour", colour)
         self.assertEqual(members[0].get("colour"), colour)
 

@@ -131,7 +131,9 @@ void Cluster::run_tasks() {
 void Cluster::end_turn() {
   version_monitor_.end_turn();
   replica_.flush();
-  if (!has_stopped_) size_compactor_.end_turn();
+  if (has_stopped_) return;
+  disk_monitor_.end_turn();
+  size_compactor_.end_turn();
 }
 
 void Cluster::removed() {

@@ -291,7 +291,10 @@ void ClusterSimulation::fill_disk() {
   if (member == nullptr) return;
   const std::uint64_t space = world().rng.chance(1, 2) ? world().rng.below(10'000) : kPlenty;
   ReplicaMember& full = replica_member(*member);
-  full.turn([&] { full.replica().quota().set_disk_space(space); });
+  full.turn([&] {
+    full.replica().quota().begin_disk_measurement();
+    full.replica().quota().set_disk_space(space);
+  });
 }
 
 }  // namespace quorate::sim

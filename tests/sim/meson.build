@@ -158,6 +158,13 @@ test(
   timeout : 120,
 )
 
+test(
+  'sim_disk',
+  executable('disk_sim_test', 'disk_sweep_main.cc', cpp_args : warm_args, dependencies : replica_dep),
+  suite : 'quick',
+  timeout : 120,
+)
+
 # The founding of clusters. It needs neither Raft nor a store, so it is a small program of its own.
 founding_sim_test = executable(
   'founding_sim_test', 'founding/founding_main.cc', 'founding/host.cc', 'founding/world.cc',

@@ -3,19 +3,47 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/full_disk.h"
 #include "server/backend_port/repack_rule.h"
 #include "server/replica/apply/space.h"
 #include "server/replica/base/errors.h"
 #include "server/replica/core/proposer.h"
 
 namespace quorate::replica {
+namespace {
+
+std::int64_t disk_bytes_for(std::int64_t cost) {
+  return std::max<std::int64_t>(cost * std::int64_t{kCopiesOnDisk}, kDiskSpaceMin);
+}
+
+}  // namespace
+
+void Quota::begin_disk_measurement() {
+  ++disk_measurements_;
+  wants_disk_measured_ = false;
+}
 
 // The backend has yet to take its space for the changes that it lacks.
-void Quota::set_disk_space(std::uint64_t bytes) {
+void Quota::set_disk_space(std::uint64_t bytes, std::optional<std::int64_t> backend_bytes) {
   measured_disk_space_ = bytes;
   disk_space_ = bytes - std::min<std::uint64_t>(bytes, flusher_.unflushed_bytes());
-  const auto cost_min = static_cast<std::int64_t>(bytes / kCopiesOnDisk + 1);
-  for (auto& [command, done] : take_waiting(cost_min)) done(command, no_disk_space());
+  const auto is_refused = [&](const Waiting& each) {
+    if (!exceeds_disk(each.cost)) return false;
+    if (each.arrival == disk_measurements_) {
+      wants_disk_measured_ = true;
+      return false;
+    }
+    if (!core_.config.compacts_by_size || !backend_bytes) return true;
+    const std::int64_t used = flusher_.size().used_bytes;
+    const StoreUse now{.disk = {used + *backend_bytes, used, disk_bytes_for(each.cost)},
+                       .file_system_bytes = file_system_bytes_};
+    return !now.can_make_disk_space(is_history_spent_);
+  };
+  for (auto& [command, done] : take_waiting(is_refused)) done(command, no_disk_space());
+}
+
+bool Quota::exceeds_disk(std::int64_t cost) const {
+  return std::cmp_less(measured_disk_space_ / kCopiesOnDisk, cost);
 }
 
 bool Quota::take_disk_space(std::uint64_t cost) {
@@ -71,7 +99,8 @@ Result<Quota::Admitted> Quota::admit(const v2store::Command& request) {
       core_.config.compacts_by_size ? std::max(v3_bytes(), nodes) : charged_bytes();
   const bool fits_quota = is_below_quota(bytes, cost);
   if ((fits_quota && take_disk_space(cost)) || !grows()) return Admitted::at_once;
-  if (must_wait(cost) && is_below_quota(nodes, cost)) return Admitted::after_waiting;
+  const bool may_wait = core_.config.compacts_by_size && is_below_quota(nodes, cost);
+  if (may_wait && must_wait(cost)) return Admitted::after_waiting;
   return disk_space_ / kCopiesOnDisk < cost ? no_disk_space() : no_space();
 }
 
@@ -119,10 +148,9 @@ void Quota::refuse(Request refused, CommandDone done) {
 
 // A write that fits waits behind the others too, or small writes could starve a large one.
 bool Quota::must_wait(std::uint64_t cost) const {
-  if (!core_.config.compacts_by_size || cost == 0) return false;
-  if (measured_disk_space_ / kCopiesOnDisk < cost) return false;
-  const bool fits = has_space_for(cost) && disk_space_ / kCopiesOnDisk >= cost;
-  return (is_awaited() || !fits) && !has_alarm();
+  if (cost == 0) return false;
+  const bool awaits_compaction = core_.config.compacts_by_size && !has_space_for(cost);
+  return (is_awaited() || awaits_compaction || disk_space_ / kCopiesOnDisk < cost) && !has_alarm();
 }
 
 bool Quota::is_pressing() const {
@@ -132,18 +160,24 @@ bool Quota::is_pressing() const {
 }
 
 void Quota::hold(OwnProposal proposal, std::uint64_t cost) {
-  waiting_.push_back({std::move(proposal), static_cast<std::int64_t>(cost)});
+  waiting_.push_back({std::move(proposal), static_cast<std::int64_t>(cost), disk_measurements_});
+  if (exceeds_disk(waiting_.back().cost)) wants_disk_measured_ = true;
 }
 
 std::vector<OwnProposal> Quota::release(Deadline now) {
   if (has_alarm()) refuse_waiting(0);
   std::vector<OwnProposal> released;
-  for (; is_awaited(); waiting_.pop_front()) {
+  while (is_awaited()) {
     Waiting& first = waiting_.front();
     const auto cost = static_cast<std::uint64_t>(first.cost);
+    if (!core_.config.compacts_by_size && !exceeds_disk(first.cost) && !has_space_for(cost)) {
+      refuse_waiting(first.cost);
+      break;
+    }
     const bool fits = (first.is_admitted || has_space_for(cost)) && take_disk_space(cost);
     if (!fits && !first.proposal.deadline.has_come(now)) break;
     released.push_back(std::move(first.proposal));
+    waiting_.pop_front();
   }
   return released;
 }
@@ -157,10 +191,11 @@ bool Quota::withdraw(RequestId id) {
 }
 
 // The callers respond only afterwards, because a callback may propose again.
-std::vector<PendingCommands::Entry> Quota::take_waiting(std::int64_t cost_min) {
+std::vector<PendingCommands::Entry> Quota::take_waiting(
+    FunctionRef<bool(const Waiting&)> is_taken) {
   std::vector<PendingCommands::Entry> taken;
   std::erase_if(waiting_, [&](const Waiting& each) {
-    if (each.cost < cost_min) return false;
+    if (!is_taken(each)) return false;
     auto entry = core_.proposer.take_pending(each.proposal.proposal.data);
     if (entry) taken.push_back(*std::move(entry));
     return true;
@@ -169,7 +204,8 @@ std::vector<PendingCommands::Entry> Quota::take_waiting(std::int64_t cost_min) {
 }
 
 void Quota::refuse_waiting(std::int64_t cost_min) {
-  for (auto& [command, done] : take_waiting(cost_min)) {
+  const auto is_too_large = [cost_min](const Waiting& each) { return each.cost >= cost_min; };
+  for (auto& [command, done] : take_waiting(is_too_large)) {
     if (std::holds_alternative<V2CommandPtr>(command.request)) {
       done(command, no_space());
     } else {
@@ -190,11 +226,12 @@ StoreUse Quota::use() const {
                .gap_bytes = size.gap_bytes - excused_gap_bytes(),
                .file_system_bytes = file_system_bytes_};
   if (core_.config.quota_bytes >= 0) use.quota = {core_.config.quota_bytes, v3_bytes()};
-  // The first write may wait only for the disk.
-  if (is_awaited() && !waiting_.front().is_admitted &&
-      waiting_.front().cost >= use.quota.free_bytes()) {
-    use.quota.wanted_bytes = waiting_.front().cost;
+  if (!is_awaited()) return use;
+  const Waiting& first = waiting_.front();
+  if (!first.is_admitted && first.cost >= use.quota.free_bytes()) {
+    use.quota.wanted_bytes = first.cost;
   }
+  if (exceeds_disk(first.cost)) use.disk.wanted_bytes = disk_bytes_for(first.cost);
   return use;
 }
 

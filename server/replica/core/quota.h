@@ -1,14 +1,17 @@
-// Refuses requests that would exceed the quota, or fill a disk that is nearly full. With
-// Config::compacts_by_size, a write beyond the quota waits here instead: until a compaction has
-// freed space, or it is known that none can. A write that finds this second's share of the disk
-// used up waits too, until the disk is measured again.
+// Refuses requests that would exceed the quota, or fill a disk that is nearly full.
+//
+// A v3 write that the disk's last measurement has no space for waits here. Only a measurement that
+// began after its arrival refuses it. With Config::compacts_by_size, a write beyond the quota or
+// the disk also waits until a compaction has freed space, or it is known that none can.
 #pragma once
 
 #include <cstdint>
 #include <deque>
 #include <limits>
+#include <optional>
 #include <vector>
 
+#include "common/function_ref.h"
 #include "server/replica/core/backend_flusher.h"
 #include "server/replica/core/core.h"
 #include "server/replica/propose/proposal_queue.h"
@@ -33,7 +36,7 @@ class Quota {
   // refuse.
   [[nodiscard]] bool is_held_back(const Request& request) const;
 
-  // ---- Writes that wait for a compaction, in the order of their arrival
+  // ---- Writes that wait, in the order of their arrival
 
   // If not, the caller reserves the write's disk space. Otherwise release() does.
   [[nodiscard]] bool must_wait(std::uint64_t cost) const;
@@ -52,18 +55,24 @@ class Quota {
   // The last SizeDecision::is_mostly_live, while this member measures its history.
   [[nodiscard]] bool is_mostly_live() const { return is_mostly_live_; }
   void set_mostly_live(bool is_so) { is_mostly_live_ = is_so; }
+  // The last SizeDecision::is_history_spent, while the disk is nearly full.
+  void set_history_spent(bool is_so) { is_history_spent_ = is_so; }
 
   // ---- The disk
 
-  // Sets the usable disk space; called about once a second. Deletes and compactions go on even when
-  // the space is used up.
-  void set_disk_space(std::uint64_t bytes);
+  // True if a write waits that the last measurement would refuse. Measure the disk at once then.
+  [[nodiscard]] bool wants_disk_measured() const { return wants_disk_measured_; }
+  void begin_disk_measurement();
+  // Ends that measurement, with the space for puts. Deletes and compactions need none.
+  // `backend_bytes` is what the backend could grow by after a vacuum, and may be negative. It is
+  // missing if a smaller backend would not give puts more space.
+  void set_disk_space(std::uint64_t bytes, std::optional<std::int64_t> backend_bytes = {});
   // Sets the size to which the backend can grow on its disk, and the size of that disk.
   void set_disk_limit(std::int64_t bytes, std::int64_t file_system_bytes) {
     disk_limit_ = bytes;
     file_system_bytes_ = file_system_bytes;
   }
-  [[nodiscard]] bool is_disk_full() const { return disk_space_ == 0; }
+  [[nodiscard]] bool is_disk_full() const { return measured_disk_space_ == 0; }
   // Reserves disk space for a request. If there is too little, reserves nothing and returns false.
   [[nodiscard]] bool take_disk_space(std::uint64_t cost);
 
@@ -71,10 +80,13 @@ class Quota {
   struct Waiting {
     OwnProposal proposal;
     std::int64_t cost;
+    std::uint64_t arrival;  // the number of disk measurements that had begun
     bool is_admitted = false;
   };
 
-  [[nodiscard]] std::vector<PendingCommands::Entry> take_waiting(std::int64_t cost_min);
+  [[nodiscard]] std::vector<PendingCommands::Entry> take_waiting(
+      FunctionRef<bool(const Waiting&)> is_taken);
+  [[nodiscard]] bool exceeds_disk(std::int64_t cost) const;
   [[nodiscard]] std::int64_t excused_gap_bytes() const;
   [[nodiscard]] std::int64_t charged_bytes() const;
   [[nodiscard]] std::int64_t v3_bytes() const;
@@ -87,6 +99,9 @@ class Quota {
   std::vector<PendingCommands::Entry> refused_;  // they wait until the alarm is applied
   std::deque<Waiting> waiting_;
   bool is_mostly_live_ = false;
+  bool is_history_spent_ = false;
+  bool wants_disk_measured_ = false;
+  std::uint64_t disk_measurements_ = 0;  // that have begun
   std::uint64_t disk_space_ = std::numeric_limits<std::uint64_t>::max();
   std::uint64_t measured_disk_space_ = disk_space_;  // before any reservation
   std::int64_t disk_limit_ = LimitUse::kUnlimited;

@@ -15,11 +15,16 @@ namespace {
 // estimate: the sample's rows together are about as large as the largest value.
 constexpr std::int64_t kSampleErrorMax = 4;
 constexpr std::int64_t kHistoryShare = 8;
+constexpr std::int64_t kDiskFloorBytesMax = 128'000'000;
+
+std::int64_t disk_floor(const StoreUse& store, std::int64_t live_bytes) {
+  return std::min((store.file_system_bytes - live_bytes) / kHistoryShare, kDiskFloorBytesMax);
+}
 
 // 1 or more if the store is nearly full. A disk that is mostly taken by others limits no history.
 double fullness(const StoreUse& store, Limit limit) {
   const LimitUse& use = store.of(limit);
-  if (limit == Limit::disk && use.limit_bytes < store.file_system_bytes / kHistoryShare) return 0;
+  if (limit == Limit::disk && use.limit_bytes < disk_floor(store, 0)) return 0;
   const double share = limit == Limit::quota ? kFullShare : 0.5;
   return static_cast<double>(use.used_bytes + use.wanted_bytes) /
          (share * static_cast<double>(std::max<std::int64_t>(use.limit_bytes, 1)));
@@ -44,8 +49,7 @@ bool can_relieve(const StoreUse& store, Limit limit, const MeasuredHistory& hist
   // No write is refused for memory. So the history must stay bounded beside any number of keys.
   if (limit == Limit::memory) return history.in_memory.bytes() >= use.limit_bytes / kHistoryShare;
   const std::int64_t live = use.used_bytes - history.in_file.bytes();
-  return std::min(history.in_file.bytes(), use.limit_bytes - live) >=
-         (store.file_system_bytes - live) / kHistoryShare;
+  return std::min(history.in_file.bytes(), use.limit_bytes - live) >= disk_floor(store, live);
 }
 
 // The revision at which this limit wants a compaction. It may be the one after the newest.
@@ -83,11 +87,15 @@ bool StoreUse::is_nearly_full(Limit limit) const {
   return fullness(*this, limit) >= 1;
 }
 
-// Writes wait at the quota, but fail at the end of the disk. So the disk needs a margin.
+// Other members' writes do not wait for this member's disk. So the disk needs a margin.
 bool StoreUse::is_pressing(Limit limit) const {
   if (limit == Limit::quota) return quota.wanted_bytes > 0;
   if (limit == Limit::memory) return memory.free_bytes() <= 0;
   return disk.free_bytes() <= disk.limit_bytes / 32 + 2 * std::int64_t{kDiskSpaceMin};
+}
+
+bool StoreUse::can_make_disk_space(bool is_history_spent) const {
+  return disk.free_bytes() >= 0 || (is_nearly_full(Limit::disk) && !is_history_spent);
 }
 
 // An almost empty store tells nothing about its keys, so it counts as one with a large value.
@@ -142,6 +150,7 @@ SizeDecision decide_by_size(const StoreUse& use, const MeasuredHistory& history)
       decision.limit = limit;
     }
   }
+  decision.is_history_spent = use.disk.free_bytes() < 0 && !decision.compact_at;
   return decision;
 }
 

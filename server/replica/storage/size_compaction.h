@@ -13,8 +13,10 @@
 //
 // So each compaction adds at least half to the free space, and none runs for nothing. Memory and
 // disk keep more free than the quota, because a member that receives a snapshot holds two stores.
-// They take the history only if it is an eighth of the memory budget, or of the file system less
-// the live data. Otherwise something else causes the shortage, and the whole cluster would pay.
+// They take the history only if it reaches a floor: an eighth of the memory budget; or an eighth of
+// the file system less the live data, but at most 128 MB. Below the floor, something else causes
+// the shortage, and the whole cluster would pay. The size of a large file system does not tell who
+// fills it. tests/sim/disk_sweep_main.cc checks what docs/limits.md promises of these rules.
 //
 // One revision may hold most of the history, as a large delete does. That is when people need
 // `undo`. So a compaction that would keep less than half of its share stops before that revision.
@@ -62,6 +64,9 @@ struct StoreUse {
   [[nodiscard]] bool is_nearly_full(Limit limit) const;
   // True if the space is needed now. A compaction then waits for no reader, and keeps no delete.
   [[nodiscard]] bool is_pressing(Limit limit) const;
+  // True if a write that finds the disk full may wait: for a compaction, or for the vacuum that
+  // returns the free pages. `is_history_spent` is that of the last SizeDecision.
+  [[nodiscard]] bool can_make_disk_space(bool is_history_spent) const;
   // The limit that the store reaches first if it goes on growing as it has.
   [[nodiscard]] Limit tightest() const;
   // True if a nearly full limit has changed so much that the earlier decision may no longer hold.
@@ -108,7 +113,8 @@ struct SizeDecision {
   bool admits_one = false;
   // A write fails with NOSPACE if it costs this much or more, because it fits after no compaction.
   std::int64_t capacity_bytes = 0;
-  bool is_mostly_live = false;  // live data takes half of the quota or more
+  bool is_mostly_live = false;    // live data takes half of the quota or more
+  bool is_history_spent = false;  // the disk is full, and no compaction will change that
 };
 
 // Requires: no compaction is running, and both arguments describe the same moment.

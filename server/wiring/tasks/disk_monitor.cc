@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <limits>
+#include <optional>
 #include <utility>
 
 #include "common/fs/held_directory.h"
@@ -43,7 +44,8 @@ struct DiskMonitor::Space {
   std::uint64_t for_puts = kUnknownFreeBytes;
   // The size that the backend can reach on its own disk. No compaction helps a separate WAL disk.
   std::int64_t backend_limit = replica::LimitUse::kUnlimited;
-  std::int64_t file_system_bytes = 0;  // of that disk
+  std::int64_t file_system_bytes = 0;         // of that disk
+  std::optional<std::int64_t> backend_bytes;  // see Quota::set_disk_space()
 };
 
 DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
@@ -60,12 +62,14 @@ DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
     if (!disk) continue;
     const bool has_backend = is_on_same_disk(directory, place.member);
     space.for_wal = std::min(space.for_wal, disk->bytes());
-    space.for_puts =
-        std::min(space.for_puts, bytes_for_puts(*disk, has_backend ? returning_bytes : 0));
+    const std::uint64_t for_puts = bytes_for_puts(*disk, has_backend ? returning_bytes : 0);
+    if (!has_backend && for_puts <= space.for_puts) space.backend_bytes.reset();
+    space.for_puts = std::min(space.for_puts, for_puts);
     if (!has_backend) continue;
     const auto free = std::min<std::uint64_t>(disk->free_bytes, replica::LimitUse::kUnlimited);
-    space.backend_limit = size.used_bytes + static_cast<std::int64_t>(free + returning_bytes) -
+    space.backend_bytes = static_cast<std::int64_t>(free + returning_bytes) -
                           static_cast<std::int64_t>(disk->kept_bytes);
+    space.backend_limit = size.used_bytes + *space.backend_bytes;
     space.file_system_bytes = static_cast<std::int64_t>(
         std::min<std::uint64_t>(disk->total_bytes, replica::LimitUse::kUnlimited));
   }
@@ -79,20 +83,34 @@ DiskMonitor::DiskMonitor(Runtime& runtime, WalPort& wal, replica::Replica& repli
   wal_.set_free_bytes(space.for_wal);
   replica_.quota().set_disk_space(space.for_puts);
   last_backend_limit_ = space.backend_limit;
+  replica_.quota().set_disk_limit(replica::LimitUse::kUnlimited, space.file_system_bytes);
 }
 
 void DiskMonitor::tick() {
   runtime_.metrics.disk.wal_wait.set(std::chrono::duration<double>(wal_.waits()).count());
   step_down_.look_at_disk(wal_.waits(), is_full_);
-  if (std::exchange(is_measuring_, true)) return;
-  worker_.post([this, size = replica_.backend_size()] {
-    const Space space = measure(size);
-    const bool has_moved = datadir::has_moved(data_layout(runtime_.config.member));
-    runtime_.loop.post([this, space, has_moved] {
-      note_move(has_moved);
-      measured(space);
-    });
-  });
+  is_tick_due_ = true;
+  end_turn();
+}
+
+// Only the measurements of ticks count as evidence for logs, leadership and compactions.
+void DiskMonitor::end_turn() {
+  if (is_measuring_ || !(is_tick_due_ || replica_.quota().wants_disk_measured())) return;
+  is_measuring_ = true;
+  replica_.quota().begin_disk_measurement();
+  worker_.post(
+      [this, size = replica_.backend_size(), is_tick = std::exchange(is_tick_due_, false)] {
+        const Space space = measure(size);
+        const bool has_moved = is_tick && datadir::has_moved(data_layout(runtime_.config.member));
+        runtime_.loop.post([this, space, is_tick, has_moved] {
+          is_measuring_ = false;
+          replica_.quota().set_disk_space(space.for_puts < kDiskSpaceMin ? 0 : space.for_puts,
+                                          space.backend_bytes);
+          if (!is_tick) return;
+          note_move(has_moved);
+          measured(space);
+        });
+      });
 }
 
 // The server goes on, as etcd does. After an exit, a supervisor could start it between the two
@@ -111,12 +129,10 @@ void DiskMonitor::note_move(bool has_moved) {
 
 void DiskMonitor::measured(const Space& space) {
   const std::uint64_t free_bytes = space.for_puts;
-  is_measuring_ = false;
   runtime_.metrics.disk.available_bytes.set(free_bytes == kUnknownFreeBytes
                                                 ? std::numeric_limits<double>::quiet_NaN()
                                                 : static_cast<double>(free_bytes));
   const bool is_full = free_bytes < kDiskSpaceMin;
-  replica_.quota().set_disk_space(is_full ? 0 : free_bytes);
   // History is dropped for this limit, so two readings must agree.
   const std::int64_t earlier_limit = std::exchange(last_backend_limit_, space.backend_limit);
   replica_.quota().set_disk_limit(std::max(earlier_limit, space.backend_limit),

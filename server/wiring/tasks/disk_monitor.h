@@ -20,6 +20,8 @@ class DiskMonitor {
   DiskMonitor(Runtime& runtime, WalPort& wal, replica::Replica& replica, LeaderStepDown& step_down);
 
   void tick();  // about once a second
+  // Measures at once if a write waits for that.
+  void end_turn();
   // Waits for the worker. Requires: no tick follows.
   void stop() { worker_.stop(); }
 
@@ -38,6 +40,7 @@ class DiskMonitor {
   std::int64_t last_copy_bytes_ = 0;  // belongs to measure()
   bool is_full_ = false;
   bool is_measuring_ = false;
+  bool is_tick_due_ = false;
   WorkerThread worker_{"disks"};
 };
 

@@ -28,6 +28,7 @@ void SizeCompactor::end_turn() {
   const bool is_leader = replica_.node().role() == raft::Role::leader;
   if (!is_leader && use.quota.wanted_bytes == 0) use.quota = {};
   if (!use.is_nearly_full(replica::Limit::quota)) replica_.quota().set_mostly_live(false);
+  if (!use.is_nearly_full(replica::Limit::disk)) replica_.quota().set_history_spent(false);
   const auto is_nearly_full = [&](replica::Limit limit) { return use.is_nearly_full(limit); };
   if (std::ranges::any_of(replica::kAllLimits, is_nearly_full) && is_due(use)) measure(use);
 }
@@ -40,7 +41,8 @@ bool SizeCompactor::is_due(const replica::StoreUse& use) const {
   if (use.quota.wanted_bytes > 0 || use.has_moved_since(measured_)) return true;
   // A delete makes history out of live data, and hardly changes the use.
   const bool has_changed = measured_revision_ != replica_.store().revision() ||
-                           measured_.quota.used_bytes != use.quota.used_bytes;
+                           measured_.quota.used_bytes != use.quota.used_bytes ||
+                           use.disk.wanted_bytes > measured_.disk.wanted_bytes;
   return has_rested && has_changed &&
          (use.is_nearly_full(replica::Limit::quota) || use.is_pressing(replica::Limit::disk));
 }
@@ -95,6 +97,7 @@ void SizeCompactor::decide(const replica::MeasuredHistory& history) {
   const replica::SizeDecision decision = decide_by_size(measured_, history);
   replica::Quota& quota = replica_.quota();
   quota.set_mostly_live(decision.is_mostly_live);
+  quota.set_history_spent(decision.is_history_spent);
   // A write that came later may follow a delete that the measurement lacks.
   const bool still_waits = measured_.quota.wanted_bytes > 0 && quota.use().quota.wanted_bytes > 0;
   if (still_waits) quota.refuse_waiting(decision.capacity_bytes);

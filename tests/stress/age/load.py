@@ -4,8 +4,6 @@ import functools
 import random
 
 from support.clients.frames import bytes_field, number_field
-from support.clients.grpc_calls import failure_of
-from support.waiting import Wrong, wait_for
 
 # The size of a value, and how many such values a round updates. SQLite packs many of the first
 # into a page, and spreads the last over several pages.
@@ -61,11 +59,11 @@ class Load:
 
     def lock_and_unlock(self, lease=LOCK_LEASE):
         request = bytes_field(1, b"/lock") + number_field(2, lease)
-        self._write("Lock/Lock", request)
-        self._write("Lock/Unlock", bytes_field(1, b"/lock/%x" % lease))
+        self._client.call_with_bytes("Lock/Lock", request)
+        self._client.call_with_bytes("Lock/Unlock", bytes_field(1, b"/lock/%x" % lease))
 
     def put(self):
-        self._write("KV/Put", bytes_field(1, b"/put"))
+        self._client.call_with_bytes("KV/Put", bytes_field(1, b"/put"))
 
     def _update_values(self):
         operations = []
@@ -77,7 +75,8 @@ class Load:
 
     def _replace_session(self, now):
         old = now - LIVE_SESSIONS
-        self._write("Lease/LeaseGrant", number_field(1, LONG_TTL) + number_field(2, now))
+        self._client.call_with_bytes("Lease/LeaseGrant",
+                                     number_field(1, LONG_TTL) + number_field(2, now))
         self._transact([
             *_puts(_unique_keys(b"/events/%08d" % now), self._values[300], lease=now),
             *_puts(_unique_keys(b"/jobs/%08d" % now), self._values[8]),
@@ -89,17 +88,7 @@ class Load:
         self._transact(_delete_folder(b"/lock"))
         self.lock_and_unlock(now)
         if old > 0:
-            self._write("Lease/LeaseRevoke", number_field(1, old))
+            self._client.call_with_bytes("Lease/LeaseRevoke", number_field(1, old))
 
     def _transact(self, operations):
-        self._write("KV/Txn", b"".join(operations))
-
-    def _write(self, method, request):
-        """The server measures its disk once a second, and takes only a third of the free space in
-        that time. This load can be faster. Any other error fails the test."""
-        def is_taken():
-            failure = failure_of(lambda: self._client.call_with_bytes(method, request))
-            if failure and "no space on the disk" not in failure[1]:
-                raise Wrong(f"{method} fails in round {self.rounds}: {failure}")
-            return not failure
-        wait_for("the disk has space for a write", is_taken)
+        self._client.call_with_bytes("KV/Txn", b"".join(operations))

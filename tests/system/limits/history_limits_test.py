@@ -6,7 +6,7 @@ import os
 import shutil
 
 from support.cases.access_case import AccessCase
-from support.cases.small_disk import SmallDiskCase, main, take_space
+from support.cases.small_disk import SmallDiskCase, give_space_back, main, take_space
 from support.cluster import form, lead, start_all
 from support.cluster_member import await_same_hash
 from support.ctl import endpoints, run_ctl
@@ -84,6 +84,38 @@ class DiskTest(SmallDiskCase, AccessCase):
         newest = update(caller, 2 * DISK_MEGABYTES)
         self.assertEqual(limits(member), {"a": "disk"})
         self.assertEqual(caller.call("KV/Range", key=b"key", revision=newest - 8)["count"], 1)
+
+    def test_a_burst_beyond_a_third_of_the_free_space_waits_in_every_mode(self):
+        member = form([self.on_disk("a", 600, f"--wal-segment-bytes={4 * MEGABYTE}")])[0]
+        member.start()
+        take_space(member, leave=128_000_000 + 60 * MEGABYTE)
+        wait_for("the member has measured its disk",
+                 lambda: member.metric("quorate_disk_available_bytes") < 62 * MEGABYTE)
+        caller = self.anonymous(member)
+        for put in [caller.begin("KV/Put", key=b"key", value=bytes(MEGABYTE)) for _ in range(22)]:
+            put.result()
+
+    def test_the_first_put_after_space_is_freed_succeeds(self):
+        member = form([self.on_disk("a", DISK_MEGABYTES)])[0]
+        member.start()
+        caller = self.anonymous(member)
+        take_space(member, leave=10 * MEGABYTE)
+        member.await_line("nearly full")
+        for _ in range(5):
+            self.assertIn("no space on the disk", caller.refusal("KV/Put", key=b"key", value=VALUE))
+        give_space_back(member)
+        caller.put(b"key", VALUE)
+
+    def test_no_put_fails_if_the_history_can_make_up_for_another_programs_files(self):
+        member = form([self.on_disk("a", 200, BY_SIZE, f"--wal-segment-bytes={MEGABYTE}")])[0]
+        member.start()
+        caller = self.anonymous(member)
+        update(caller, 50)
+        member.ask("inspect/usage", {})  # waits until its backend has the writes
+        self.assertLessEqual(compacted(member), 0)
+        take_space(member, leave=42 * MEGABYTE)  # 50 are the reserve
+        update(caller, 40)
+        self.assertGreater(compacted(member), 0)
 
     def test_gaps_are_repacked_for_a_small_disk_far_below_the_quota(self):
         """Every other row is deleted, so the pages stay half full."""

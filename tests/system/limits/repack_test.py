@@ -20,16 +20,8 @@ KEYS_PER_MEGABYTE = 2560
 
 
 def put_together(member, keys, value):
-    """Repeats the transaction if a burst has used up this second's share of a small disk."""
-    def attempt():
-        try:
-            return member.ask("kv/txn", {"success": [
-                {"request_put": {"key": b64(key), "value": value}} for key in keys]})
-        except Wrong as refusal:
-            if "no space on the disk" not in str(refusal):
-                raise
-            return None
-    return wait_for("the disk has space for the puts", attempt)
+    return member.ask("kv/txn", {"success": [
+        {"request_put": {"key": b64(key), "value": value}} for key in keys]})
 
 
 def write(member, numbers):

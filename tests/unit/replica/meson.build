@@ -46,6 +46,7 @@ test(
     'restart_test.cc',
     'short_of_space_test.cc',
     'size_compaction_test.cc',
+  'disk_space_test.cc',
     'snapshot_installer_test.cc',
     'three_members.cc',
     'transfer_test.cc',

@@ -469,32 +469,3 @@ TEST_CASE("entries that change nothing leave memory and the log, few of them aft
   member.run();
   CHECK(member.log.released == member.replica->applied());
 }
-
-TEST_CASE("on a full disk puts are refused, and requests that need no space go on") {
-  HandMember member;
-  member.run();
-  (void)member.put("k", "v");
-  member.run();
-  member.replica->quota().set_disk_space(0);
-  const auto put = member.put("k", "w");
-  const auto remove = member.remove("k");
-  member.run();
-  CHECK(put->error() == "etcdserver: no space on the disk of the data directory");
-  CHECK(remove->error() == "ok");
-  member.replica->quota().set_disk_space(1'000'000);
-  const auto again = member.put("k", "w");
-  member.run();
-  CHECK(again->error() == "ok");
-}
-
-TEST_CASE("puts between two checks of the disk count against its free space") {
-  HandMember member;
-  member.run();
-  member.replica->quota().set_disk_space(10'000);
-  const std::string value(2'000, 'v');
-  const auto first = member.put("a", value);
-  const auto second = member.put("b", value);
-  member.run();
-  CHECK(first->error() == "ok");
-  CHECK(second->error() == "etcdserver: no space on the disk of the data directory");
-}

@@ -126,6 +126,17 @@ TEST_CASE("history yields to a disk only if it is an eighth of what live data le
   CHECK(dropped_for(&StoreUse::disk, 95, 60, 480) == 0);  // only 5 MB of it could stay
 }
 
+TEST_CASE("on a large disk, history yields from 128 MB on") {
+  const auto compacts = [](std::int64_t history) {
+    const HistorySizes sizes = even_history(history, kMegabyte);
+    const StoreUse use{.disk = {200 * kMegabyte, history * kMegabyte},
+                       .file_system_bytes = 1'000'000 * kMegabyte};
+    return decide_by_size(use, {sizes, sizes}).compact_at.has_value();
+  };
+  CHECK_FALSE(compacts(127));
+  CHECK(compacts(128));
+}
+
 TEST_CASE("the tightest limit is the first at which a compaction is due") {
   const auto mb = [](std::int64_t limit, std::int64_t used) {
     return LimitUse{limit * kMegabyte, used * kMegabyte};
@@ -293,31 +304,6 @@ TEST_CASE("gaps count against the quota only if they are too small for a repack"
   CHECK(member.replica->quota().has_space_for(1000));
   member.replica->set_backend_size({.used_bytes = 100'000, .gap_bytes = 1500});
   CHECK_FALSE(member.replica->quota().has_space_for(1000));
-}
-
-TEST_CASE("a write waits for the disk's next measurement, and fails only if that has no space") {
-  FullMember member;
-  member.use(0);
-  Quota& quota = member.replica->quota();
-  quota.set_disk_space(50'000);
-  const std::string value(10'000, 'v');
-  const auto first = member.put("first", value);
-  const auto second = member.put("second", value);
-  const auto third = member.put("third", value);
-  member.run();
-  CHECK(first->error() == "ok");
-  CHECK(second->error() == "none yet");
-  CHECK(quota.use().quota.wanted_bytes == 0);
-
-  quota.set_disk_space(50'000);
-  member.run();
-  CHECK(second->error() == "ok");
-  CHECK(third->error() == "none yet");
-
-  quota.set_disk_space(20'000);
-  CHECK(third->error() == no_disk_space().message);
-  CHECK(member.put("fourth", value)->error() == no_disk_space().message);
-  CHECK_FALSE(member.has_alarm());
 }
 
 TEST_CASE("writes beyond the quota wait in their order, and deletes pass them") {

@@ -1,0 +1,109 @@
+// A v3 put is never refused on a stale measurement of the disk, nor while the history can yield.
+#include <doctest/doctest.h>
+
+#include "server/replica/base/errors.h"
+#include "tests/unit/replica/hand_member.h"
+
+using namespace quorate;
+using namespace quorate::replica;
+using namespace quorate::replica::testing;
+
+namespace {
+
+class MemberOnDisk : public HandMember {
+ public:
+  explicit MemberOnDisk(bool compacts_by_size) : HandMember{options_for(compacts_by_size)} {
+    run();
+    put("old", "value");
+    run();
+    tick();
+    run();
+  }
+  Quota& quota() { return replica->quota(); }
+  void measure(std::uint64_t bytes, std::optional<std::int64_t> backend_bytes = {}) {
+    quota().begin_disk_measurement();
+    quota().set_disk_space(bytes, backend_bytes);
+    run();
+  }
+
+ private:
+  static Options options_for(bool compacts_by_size) {
+    Options options = HandMember{}.options;
+    options.config.quota_bytes = 1'000'000'000;
+    options.config.compacts_by_size = compacts_by_size;
+    return options;
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a burst waits for the disk's next measurement, and fails only if that has no space") {
+  for (const bool compacts_by_size : {false, true}) {
+    CAPTURE(compacts_by_size);
+    MemberOnDisk member{compacts_by_size};
+    member.measure(50'000);
+    const std::string value(10'000, 'v');
+    const auto first = member.put("first", value);
+    const auto second = member.put("second", value);
+    const auto third = member.put("third", value);
+    member.run();
+    CHECK(first->error() == "ok");
+    CHECK(second->error() == "none yet");
+    CHECK(member.quota().use().quota.wanted_bytes == 0);
+    CHECK_FALSE(member.quota().wants_disk_measured());
+
+    member.measure(50'000);
+    CHECK(second->error() == "ok");
+    CHECK(third->error() == "none yet");
+
+    member.measure(20'000);
+    CHECK(third->error() == "etcdserver: no space on the disk of the data directory");
+    CHECK_FALSE(member.replica->state().alarms().is_raised(etcdserverpb::NOSPACE));
+  }
+}
+
+TEST_CASE("only a measurement that began after a put refuses it, and deletes do not wait") {
+  for (const bool compacts_by_size : {false, true}) {
+    CAPTURE(compacts_by_size);
+    MemberOnDisk member{compacts_by_size};
+    member.measure(0);
+    member.quota().begin_disk_measurement();
+    const auto put = member.put("new", "value");
+    const auto removal = member.remove("old");
+    member.quota().set_disk_space(0);
+    member.run();
+    CHECK(removal->error() == "ok");
+    CHECK(put->error() == "none yet");
+    CHECK(member.quota().wants_disk_measured());
+
+    member.measure(1'000'000);
+    CHECK(put->error() == "ok");
+    CHECK_FALSE(member.quota().wants_disk_measured());
+  }
+}
+
+TEST_CASE("a put that has waited for the disk still meets the quota") {
+  MemberOnDisk member{false};
+  member.measure(0);
+  const auto put = member.put("new", "value");
+  member.replica->set_backend_size({.used_bytes = member.options.config.quota_bytes});
+  member.measure(1'000'000);
+  CHECK(put->error() == "etcdserver: mvcc: database space exceeded");
+}
+
+TEST_CASE("under compaction by size, a put waits for a full disk until the history is spent") {
+  for (const bool compacts_by_size : {false, true}) {
+    CAPTURE(compacts_by_size);
+    MemberOnDisk member{compacts_by_size};
+    member.quota().set_disk_limit(300'000'000, 1'000'000'000);
+    member.measure(0, -1);
+    const auto put = member.put("new", "value");
+    member.replica->set_backend_size({.used_bytes = 300'000'000});
+    member.measure(0, -1);
+    CHECK((put->error() == "none yet") == compacts_by_size);
+
+    member.quota().set_history_spent(true);
+    member.measure(0, -1);
+    CHECK(put->error() == no_disk_space().message);
+  }
+}

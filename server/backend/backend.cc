@@ -316,8 +316,8 @@ std::unique_ptr<replica::SnapshotStream> Backend::open_snapshot() {
   return open_spool(state_->path, state_->executor, state_->disposer, state_->on_snapshot);
 }
 
-void Backend::defragment(Callback<void(Status)> done) {
-  state_->writer.defragment(std::move(done));
+void Backend::defragment(HasTime has_time, Callback<void(Status)> done) {
+  state_->writer.defragment(std::move(has_time), std::move(done));
 }
 
 std::string Backend::repack_obstacle() const {

@@ -93,7 +93,7 @@ class Backend final : public replica::BackendPort, public replica::MaintenancePo
   void verify(Verified done) override;
 
   [[nodiscard]] std::unique_ptr<replica::SnapshotStream> open_snapshot() override;
-  void defragment(Callback<void(Status)> done) override;
+  void defragment(HasTime has_time, Callback<void(Status)> done) override;
   [[nodiscard]] std::string repack_obstacle() const override;
   [[nodiscard]] mvcc::ReadResident resident_reader() override;
   [[nodiscard]] bool is_defragmenting() const;

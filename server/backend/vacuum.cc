@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "common/sys/disk_space.h"
 #include "server/backend/lock_holders.h"
 #include "server/backend/sqlite/pointer_maps.h"
 #include "server/backend/vacuum_policy.h"
@@ -45,16 +46,33 @@ void Vacuum::begin(Trigger trigger, std::int64_t kept_bytes) {
   next_copy_ = {};
   blocked_since_.reset();
   warned_reason_.clear();
-  if (!has_worthwhile_gaps(size)) return;
-  begin_repack();
-  if (copy_ && !copy_->is_packed()) copy_.reset();
+  is_repack_owed_ = true;
+  has_restarted_ = false;
+  is_clean_ = false;
+  if (has_worthwhile_gaps(size)) begin_repack();
+  if (copy_ && !copy_->is_packed() && (is_repacking() || is_copy_optional_)) copy_.reset();
+}
+
+void Vacuum::begin_next_request() {
+  const bool was_clean = is_clean_;
+  begin(Trigger::request);
+  is_clean_ = was_clean;
+  is_repack_owed_ = !was_clean;
+}
+
+// A repack that begins again must not copy the rows that the compaction is about to delete.
+bool Vacuum::waits_for_compaction() const {
+  return copy_ ? !is_copy_optional_ : has_restarted_ && is_repack_owed_ && is_repacking();
 }
 
 Result<Vacuum::Next> Vacuum::step() {
   const replica::BackendSize size = file_.writer().size();
   Result<Next> next = shrink(size);
   left_bytes_ -= size.allocated_bytes - file_.writer().size().allocated_bytes;
-  if (!next) copy_.reset();
+  if (!next) {
+    copy_.reset();
+    abandon_optional_repack(next.error().message);
+  }
   if (!next || *next == Next::step) return next;
   return conclude(*next);
 }
@@ -64,8 +82,11 @@ Result<Vacuum::Next> Vacuum::shrink(const replica::BackendSize& size) {
   if (is_repacking() && !copy_ && !has_worthwhile_gaps(size)) end_repack();
   const std::int64_t surplus_bytes = std::min(left_bytes_, unused_bytes(size) - kept_bytes_);
   if (surplus_bytes <= 0 && !is_repacking()) return Next::done;
-  if (copy_ || is_repacking() || prefers_copy(size, surplus_bytes)) begin_or_keep_copy(size);
-  if (copy_) {
+  if ((copy_ && !is_copy_optional_) || is_repacking() || prefers_copy(size, surplus_bytes)) {
+    is_copy_optional_ = false;
+    begin_or_keep_copy(size);
+  }
+  if (copy_ && !is_copy_optional_) {
     Result<Next> copied = advance_copy();
     if (!copied || *copied == Next::step) return copied;
   }
@@ -87,7 +108,7 @@ Result<Vacuum::Next> Vacuum::shrink(const replica::BackendSize& size) {
 // gaps do not count against the quota (Quota::excused_gap_bytes).
 Vacuum::Next Vacuum::conclude(Next next) {
   if (next == Next::done) left_bytes_ = 0;
-  if (next == Next::done && !is_repacking()) copy_.reset();
+  if (next == Next::done && !is_repacking() && !is_copy_optional_) copy_.reset();
   const Time now = std::chrono::steady_clock::now();
   const bool is_request = trigger_ == Trigger::request;
   const std::string_view reader = is_request ? truncate_file() : "";
@@ -107,8 +128,59 @@ Vacuum::Next Vacuum::conclude(Next next) {
   report_obstacle();
   if (!ends_request) return Next::wait;
   if (!is_repacking()) blocked_since_.reset();
+  abandon_optional_repack(obstacle_);
   trigger_ = Trigger::automatic;
   return Next::done;
+}
+
+// A reader gets a moment to finish. Even a snapshot gets no more, because the client may have no
+// deadline, and the snapshot no end.
+Status Vacuum::step_optional_repack() {
+  if (const char* why = find_optional_obstacle()) {
+    abandon_optional_repack(why);
+    return {};
+  }
+  Result<Next> next = Next::wait;
+  if (const char* reader = copy_ ? nullptr : find_reader()) {
+    obstacle_ = reader;
+  } else {
+    if (!copy_) begin_copy();
+    is_copy_optional_ = true;
+    next = advance_copy();
+  }
+  const Time now = std::chrono::steady_clock::now();
+  if (!next || *next == Next::step || !is_repack_owed_) {
+    blocked_since_.reset();
+    return next ? Status{} : next.error();
+  }
+  if (!blocked_since_) blocked_since_ = now;
+  if (now - *blocked_since_ < grace_period_ / 10) {
+    std::this_thread::sleep_for(kObstaclePause);
+  } else {
+    abandon_optional_repack(obstacle_);
+  }
+  return {};
+}
+
+const char* Vacuum::find_optional_obstacle() {
+  BackendWriter& writer = file_.writer();
+  const replica::BackendSize size = writer.size();
+  const std::int64_t copied_bytes = copy_ ? copy_->file_bytes() : 0;
+  if (!has_space_for_repack(size, writer.free_disk_bytes(), copied_bytes)) return kNoSpaceForCopy;
+  const auto disk = disk_space(file_.file().descriptor());
+  const std::int64_t needed_bytes = std::max<std::int64_t>(size.used_bytes - copied_bytes, 0);
+  if (disk && std::cmp_greater_equal(needed_bytes, disk->bytes())) {
+    return "the copy would use the disk's reserve";
+  }
+  return copy_ ? nullptr : BackendCopy::obstacle(writer.database(), file_.file());
+}
+
+void Vacuum::abandon_optional_repack(std::string_view reason) {
+  if (!std::exchange(is_repack_owed_, false)) return;
+  if (std::exchange(is_copy_optional_, false)) copy_.reset();
+  if (!is_repacking()) blocked_since_.reset();
+  log_.info("defragment did not repack the backend, so bytes of compacted values may remain",
+            {{"reason", std::string{reason}}});
 }
 
 // The file shrinks at a complete checkpoint. Names the reader that keeps it from shrinking by much.
@@ -162,12 +234,14 @@ const char* Vacuum::find_obstacle(const replica::BackendSize& size) {
 }
 
 void Vacuum::begin_or_keep_copy(const replica::BackendSize& size) {
-  const Time now = std::chrono::steady_clock::now();
-  if (!copy_ && now < next_copy_) return;
+  if (!copy_ && std::chrono::steady_clock::now() < next_copy_) return;
   if (const char* why = find_obstacle(size)) return copy_ ? discard_copy(why) : note_obstacle(why);
-  if (copy_) return;
+  if (!copy_) begin_copy();
+}
+
+void Vacuum::begin_copy() {
   copy_ = std::make_unique<BackendCopy>(file_.path(), file_.file());
-  copy_begun_ = now;
+  copy_begun_ = std::chrono::steady_clock::now();
   copy_time_ = {};
   written_bytes_ = 0;
 }
@@ -191,7 +265,7 @@ bool Vacuum::prefers_copy(const replica::BackendSize& size, std::int64_t surplus
 Result<Vacuum::Next> Vacuum::advance_copy() {
   BackendWriter& writer = file_.writer();
   // A snapshot for a slow client fails if most of the free space goes (snapshot/chunk_outlet.cc).
-  if (is_repacking() && writer.has_long_reader() &&
+  if ((is_repacking() || is_copy_optional_) && writer.has_long_reader() &&
       !has_space_for_copy(writer.size(), writer.free_disk_bytes() / 2, copy_->file_bytes())) {
     obstacle_ = kScanRunning;
     written_bytes_ = 0;
@@ -252,6 +326,13 @@ Vacuum::Next Vacuum::install_copy() {
             {{"previous-bytes", old_bytes},
              {"bytes", file_.writer().size().allocated_bytes},
              {"took", std::chrono::steady_clock::now() - copy_begun_}});
+  // A copy that is not packed may have begun before the request, and before its compaction.
+  // begin() discards such an optional copy.
+  const bool was_optional = std::exchange(is_copy_optional_, false);
+  if ((copy->is_packed() || was_optional) && std::exchange(is_repack_owed_, false)) {
+    is_clean_ = copy->is_packed();
+    log_.info("defragment removed the bytes of compacted values");
+  }
   return Next::step;
 }
 
@@ -259,20 +340,26 @@ void Vacuum::note_compaction(const mvcc::RowSet& rows) {
   if (!copy_ || !copy_->is_spoiled_by(rows)) return;
   log_.info("gave up rewriting the backend, because a compaction deletes much of the copy");
   copy_.reset();
+  const bool is_requested = is_repack_owed_ && (is_repacking() || is_copy_optional_);
+  if (is_requested && !std::exchange(has_restarted_, true)) return;
+  if (is_requested) abandon_optional_repack("compactions have cancelled it twice");
   end_repack();
 }
 
 void Vacuum::note_drop(std::span<const RowNumber> rows) try {
+  is_clean_ = false;
   if (copy_) copy_->drop(rows);
 } catch (const SqliteError& error) {
   discard_copy(error.what());
 }
 
 void Vacuum::discard_copy(const std::string& reason) {
+  is_clean_ = false;
   if (std::exchange(copy_, nullptr)) back_off(reason);
 }
 
 void Vacuum::back_off(const std::string& reason) {
+  if (is_copy_optional_) return abandon_optional_repack(reason);
   constexpr std::chrono::milliseconds kCopyTimeMin{10};  // also of one that fails at once
   next_copy_ =
       std::chrono::steady_clock::now() +

@@ -40,10 +40,14 @@ class Vacuum {
   // Sets the goal: all space that is free now returns, except for `kept_bytes`. A request also
   // repacks, if that is worthwhile (repack_rule.h).
   void begin(Trigger trigger, std::int64_t kept_bytes = 0);
+  // Like begin(), for a request that came during the last one. It shares that one's repack, unless
+  // a compaction has followed.
+  void begin_next_request();
   // Adds a repack to the goal. It stays there for as long as it is worthwhile, also after an error.
   void begin_repack() { is_repacking_ = true; }
   [[nodiscard]] bool is_repacking() const { return is_repacking_; }
-  [[nodiscard]] bool is_copying() const { return copy_ != nullptr; }
+  // True if step() should wait for the end of a running compaction.
+  [[nodiscard]] bool waits_for_compaction() const;
   // What keeps preventing that repack. Empty if nothing does.
   [[nodiscard]] const std::string& repack_obstacle() const { return repack_obstacle_; }
   // Fails if the disk is full, or the backend is corrupt (Code::data_loss). A request yields `wait`
@@ -51,10 +55,19 @@ class Vacuum {
   // After an automatic incremental vacuum, the file shrinks at the next checkpoint.
   [[nodiscard]] Result<Next> step();
 
+  // Only a repack removes all bytes of compacted values, because SQLite leaves some behind when it
+  // merges pages. So a request that is `done` without one has an optional repack left.
+  [[nodiscard]] bool has_optional_repack() const { return is_repack_owed_; }
+  // Call in the place of step() while has_optional_repack(). An obstacle ends this repack, and
+  // leaves neither work for later steps nor a repack_obstacle(). Fails only with Code::data_loss.
+  // A new request may begin in between. It keeps the copy, but does not wait for it.
+  [[nodiscard]] Status step_optional_repack();
+  void abandon_optional_repack(std::string_view reason);
+
   // Call for each transaction of batches.
   void note_write(std::size_t bytes) { written_bytes_ += bytes; }
   // Call before a compaction deletes these rows. A copy that has many of them is given up: it
-  // would slow the compaction down, and then free little. A request goes on without its repack.
+  // would slow the compaction down, and then free little. A request begins its repack again once.
   void note_compaction(const mvcc::RowSet& rows);
   // Call for the rows that a compaction has deleted.
   void note_drop(std::span<const RowNumber> rows);
@@ -66,6 +79,8 @@ class Vacuum {
 
   [[nodiscard]] Result<Next> shrink(const replica::BackendSize& size);
   [[nodiscard]] Next conclude(Next next);
+  [[nodiscard]] const char* find_optional_obstacle();
+  void begin_copy();
   [[nodiscard]] std::string_view truncate_file();
   void report_obstacle();
   [[nodiscard]] bool is_overdue() const;
@@ -89,8 +104,12 @@ class Vacuum {
   std::int64_t left_bytes_ = 0;          // pages that are freed later wait for the next vacuum
   std::optional<bool> is_copy_cheaper_;  // decided once for each automatic vacuum
   bool is_repacking_ = false;
+  bool is_repack_owed_ = false;  // from a request until a repack, or until the request gives up
+  bool has_restarted_ = false;   // a compaction has cancelled the request's repack
+  bool is_clean_ = false;        // the last request has repacked, and no row was deleted since
 
   std::unique_ptr<BackendCopy> copy_;
+  bool is_copy_optional_ = false;  // only the optional repack needs the last copy that began
   Time copy_begun_;
   Time::duration copy_time_{};     // spent in its slices
   std::size_t written_bytes_ = 0;  // that its slices have yet to make up for

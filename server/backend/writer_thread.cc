@@ -1,4 +1,4 @@
-// The states of a WriterThread. Each of the five parts below changes on its own.
+// The states of a WriterThread. Each of the six parts below changes on its own.
 //
 // 1. The writer. Every write goes through retry().
 //
@@ -42,6 +42,12 @@
 //                    an obstacle, or a compaction | ^ housekeeping
 //                                                 v |
 //                                               WAITING
+//
+// 6. A requested defragmentation (stage_). REQUIRED runs the vacuum. OPTIONAL is the repack that
+//    frees little. The main thread posts each of its steps, because it knows who still waits.
+//
+//    NONE --defragment()--> REQUIRED --done without a repack--> OPTIONAL --done, abandoned--> NONE
+//                              ^---------------defragment()--------'
 #include "server/backend/writer_thread.h"
 
 #include <algorithm>
@@ -227,40 +233,84 @@ void WriterThread::take_over(std::string path, Callback<void(Loaded)> done) {
   });
 }
 
-// A caller that comes during a run waits for the next one: it may have freed more pages since.
-void WriterThread::defragment(Callback<void(Status)> done) {
+void WriterThread::defragment(replica::MaintenancePort::HasTime has_time,
+                              Callback<void(Status)> done) {
   if (defragment_callers_.size() >= kDefragmentCallersMax) {
     return executor_.post([done = std::move(done)]() mutable { done(too_many_requests()); });
   }
-  defragment_callers_.push_back(std::move(done));
-  if (served_callers_ == 0) begin_defragment();
+  defragment_callers_.push_back(
+      {std::move(has_time), std::move(done), defragment_begun_.has_value()});
+  if (!defragment_begun_) continue_defragment();
 }
 
-void WriterThread::begin_defragment() {
-  served_callers_ = defragment_callers_.size();
+// A caller that comes during the required stage waits for the next one: it may have freed more
+// pages since. That stage interrupts the optional repack, which all callers then share.
+void WriterThread::continue_defragment() {
+  if (!defragment_begun_) defragment_begun_ = Clock::now();
+  bool has_new_caller = false;
+  bool has_time = false;
+  for (DefragmentCaller& caller : defragment_callers_) {
+    has_time = has_time || caller.has_time();
+    if (caller.stage != Stage::none) continue;
+    caller.stage = Stage::required;
+    has_new_caller = true;
+  }
+  if (!has_new_caller) {
+    // The last callers get their response once the copy is removed.
+    thread_.post([this, has_time] { optional_repack_step(has_time); });
+    if (has_time) respond_to_callers_without_time();
+    return;
+  }
   log_.info("starting defragment");
-  post([this] {
-    defragment_begun_ = Clock::now();
-    retry([&] { vacuum_.begin(Vacuum::Trigger::request); });
+  post([this, has_met_run = defragment_callers_.back().has_met_run] {
+    stage_ = Stage::required;
+    retry([&] {
+      if (has_met_run) return vacuum_.begin_next_request();
+      vacuum_.begin(Vacuum::Trigger::request);
+    });
     if (vacuum_state_ != VacuumState::stepping) vacuum_step();
   });
 }
 
-void WriterThread::finish_defragment(const Status& status, std::chrono::nanoseconds took) {
-  ENSURE(served_callers_ > 0);
+// The optional stage reports after each of its steps.
+void WriterThread::finish_stage(const Status& status, bool has_optional_repack) {
+  ENSURE(defragment_begun_.has_value());
+  if (has_optional_repack) {
+    for (DefragmentCaller& caller : defragment_callers_) {
+      if (caller.stage == Stage::required) caller.stage = Stage::optional;
+    }
+    return continue_defragment();
+  }
   if (status) {
+    const auto took = Clock::now() - *defragment_begun_;
     log_.info("finished defragment", {{"took", took}});
     if (on_defragmented_) on_defragmented_(took);
   } else {
     log_.warn("failed to defragment", {{"error", status.error().message}});
   }
-  auto callers = std::exchange(defragment_callers_, {});
-  const std::size_t served = std::exchange(served_callers_, 0);
-  for (std::size_t i = served; i < callers.size(); ++i) {
-    defragment_callers_.push_back(std::move(callers[i]));
+  respond_to_callers([](const DefragmentCaller& caller) { return caller.stage == Stage::required; },
+                     status);
+  respond_to_callers([](const DefragmentCaller& caller) { return caller.stage != Stage::none; },
+                     {});
+  defragment_begun_.reset();
+  if (is_defragmenting()) continue_defragment();
+}
+
+void WriterThread::respond_to_callers(FunctionRef<bool(const DefragmentCaller&)> is_served,
+                                      const Status& status) {
+  std::vector<DefragmentCaller> served;
+  for (DefragmentCaller& caller : std::exchange(defragment_callers_, {})) {
+    (is_served(caller) ? served : defragment_callers_).push_back(std::move(caller));
   }
-  if (is_defragmenting()) begin_defragment();
-  for (std::size_t i = 0; i < served; ++i) callers[i](status);
+  for (DefragmentCaller& caller : served) caller.done(status);
+}
+
+void WriterThread::respond_to_callers_without_time() {
+  respond_to_callers(
+      [](const DefragmentCaller& caller) {
+        return caller.stage == Stage::optional && !caller.has_time();
+      },
+      {});
 }
 
 void WriterThread::on_corruption(CorruptionCallback callback) {
@@ -269,6 +319,7 @@ void WriterThread::on_corruption(CorruptionCallback callback) {
 }
 
 void WriterThread::tick() {
+  respond_to_callers_without_time();  // also if the writer is held up
   if (deferred_bytes_) {
     post_queue();
   } else if (prompt_commits_ < kPromptCommitsMax) {
@@ -533,7 +584,7 @@ void WriterThread::refresh_gaps() {
 
 void WriterThread::try_begin_repack() {
   if (compactions_ > 0 || vacuum_.is_repacking()) return;
-  if (defragment_begun_) return;  // or a series of repacks could keep the request from ending
+  if (stage_ != Stage::none) return;  // or a series of repacks could keep the request from ending
   vacuum_.begin_repack();
   post_vacuum_step();
 }
@@ -549,7 +600,7 @@ void WriterThread::consider_vacuum(Pace pace) {
     try_begin_repack();
   }
   if (is_stepping) return;
-  if (kept_bytes && !defragment_begun_) vacuum_.begin(Vacuum::Trigger::automatic, *kept_bytes);
+  if (kept_bytes && stage_ == Stage::none) vacuum_.begin(Vacuum::Trigger::automatic, *kept_bytes);
   if (kept_bytes || vacuum_.is_repacking() || vacuum_state_ == VacuumState::waiting)
     post_vacuum_step();
 }
@@ -557,7 +608,10 @@ void WriterThread::consider_vacuum(Pace pace) {
 // Goes through the main thread: only it knows whether the writer thread still accepts work.
 void WriterThread::post_vacuum_step() {
   if (std::exchange(vacuum_state_, VacuumState::stepping) == VacuumState::stepping) return;
-  executor_.post([this] { thread_.post([this] { vacuum_step(); }); });
+  executor_.post([this] {
+    thread_.post([this] { vacuum_step(); });
+    respond_to_callers_without_time();
+  });
 }
 
 void WriterThread::vacuum_step() {
@@ -567,14 +621,18 @@ void WriterThread::vacuum_step() {
     if (next.error().code == Code::resource_exhausted && reserve_.release()) next = vacuum_.step();
     if (!next || *next == Vacuum::Next::done) {
       checkpoint();
-      if (defragment_begun_) writer().truncate_write_ahead();
+      if (stage_ == Stage::required) writer().truncate_write_ahead();
     } else if (writer().wants_checkpoint_between_slices()) {
       checkpoint(kCheckpointSpread);
     }
   };
   if (is_closing_) return;
+  if (stage_ == Stage::optional) {
+    vacuum_state_ = VacuumState::off;
+    return;
+  }
   // A compaction goes first. It frees its space sooner, and the copy would take rows that it drops.
-  if (compactions_ > 0 && vacuum_.is_copying()) {
+  if (compactions_ > 0 && vacuum_.waits_for_compaction()) {
     vacuum_state_ = VacuumState::waiting;
     return;
   }
@@ -586,15 +644,35 @@ void WriterThread::vacuum_step() {
   if (next && *next == Vacuum::Next::step) return post_vacuum_step();
   executor_.post([this, obstacle = vacuum_.repack_obstacle()] { repack_obstacle_ = obstacle; });
   if (vacuum_state_ == VacuumState::waiting) return;
-  const Status status = next ? Status{} : next.error();
-  if (!next && next.error().code == Code::data_loss && on_corruption_ && !is_halted_) {
+  report_stage(next ? Status{} : next.error());
+}
+
+// During a compaction, a step does nothing. The next one follows the compaction's next slice.
+void WriterThread::optional_repack_step(bool has_time) {
+  if (is_closing_) return;
+  if (!has_time) vacuum_.abandon_optional_repack("the client has too little time, or has left");
+  Status status;
+  const bool is_done = retry([&] {
+    if (!vacuum_.has_optional_repack() || compactions_ > 0) return;
+    status = vacuum_.step_optional_repack();
+  });
+  if (!is_done) vacuum_.abandon_optional_repack("writes to the backend have stopped");
+  // The checkpoint tells the replica the new size.
+  if (has_time && !vacuum_.has_optional_repack()) retry([&] { checkpoint(); });
+  report_stage(status);
+}
+
+void WriterThread::report_stage(const Status& status) {
+  if (!status && status.error().code == Code::data_loss && on_corruption_ && !is_halted_) {
     executor_.post(
         [verify = on_corruption_, status] { verify({.finding = status.error().message}); });
   }
-  if (const auto begun = std::exchange(defragment_begun_, std::nullopt)) {
-    executor_.post(
-        [this, status, took = Clock::now() - *begun] { finish_defragment(status, took); });
-  }
+  if (stage_ == Stage::none) return;
+  if (!status) vacuum_.abandon_optional_repack(status.error().message);
+  const bool goes_on = vacuum_.has_optional_repack();
+  const Stage stage = std::exchange(stage_, goes_on ? Stage::optional : Stage::none);
+  const Status result = stage == Stage::optional ? Status{} : status;
+  executor_.post([this, result, goes_on] { finish_stage(result, goes_on); });
 }
 
 }  // namespace quorate::backend

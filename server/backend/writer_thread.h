@@ -20,6 +20,7 @@
 #include "server/backend/vacuum.h"
 #include "server/backend/vacuum_policy.h"
 #include "server/backend_port/backend_port.h"
+#include "server/backend_port/maintenance_port.h"
 
 namespace quorate::backend {
 
@@ -55,7 +56,7 @@ class WriterThread {
   // See Backend. If somebody has the backend open, the file is copied instead of renamed.
   void take_over(std::string path, Callback<void(Loaded)> done);
   // See MaintenancePort.
-  void defragment(Callback<void(Status)> done);
+  void defragment(replica::MaintenancePort::HasTime has_time, Callback<void(Status)> done);
   [[nodiscard]] const std::string& repack_obstacle() const { return repack_obstacle_; }
   [[nodiscard]] bool is_defragmenting() const { return !defragment_callers_.empty(); }
   void tick();  // call about once a second
@@ -75,10 +76,21 @@ class WriterThread {
   };
   struct Deletion;
   enum class VacuumState : std::uint8_t { off, stepping, waiting };
+  // The part of a requested defragmentation that a caller waits for, or that the writer is in.
+  enum class Stage : std::uint8_t { none, required, optional };
+  struct DefragmentCaller {
+    replica::MaintenancePort::HasTime has_time;
+    Callback<void(Status)> done;
+    bool has_met_run = false;  // it came during another caller's defragmentation
+    Stage stage = Stage::none;
+  };
 
   void post_queue();
-  void begin_defragment();
-  void finish_defragment(const Status& status, std::chrono::nanoseconds took);
+  void continue_defragment();
+  void finish_stage(const Status& status, bool has_optional_repack);
+  void respond_to_callers(FunctionRef<bool(const DefragmentCaller&)> is_served,
+                          const Status& status);
+  void respond_to_callers_without_time();
 
   // ---- The writer's side
   [[nodiscard]] BackendWriter& writer() { return file_.writer(); }
@@ -102,6 +114,8 @@ class WriterThread {
   void refresh_gaps();
   void post_vacuum_step();
   void vacuum_step();
+  void optional_repack_step(bool has_time);
+  void report_stage(const Status& status);
 
   Executor& executor_;
   Log log_;
@@ -114,7 +128,7 @@ class WriterThread {
   VacuumPolicy vacuum_policy_;
   Vacuum vacuum_{file_, log_};
   VacuumState vacuum_state_ = VacuumState::off;
-  std::optional<std::chrono::steady_clock::time_point> defragment_begun_;
+  Stage stage_ = Stage::none;
   int compactions_ = 0;                             // under way
   std::size_t added_rows_ = 0;                      // since a compaction's last slice
   std::chrono::steady_clock::time_point gaps_due_;  // when housekeeping may measure them again
@@ -139,9 +153,9 @@ class WriterThread {
   CheckpointCallback on_checkpoint_;
   DurationCallback on_commit_;
   DurationCallback on_defragmented_;
-  // The callers that wait. The running defragmentation began for the first `served_callers_`.
-  std::vector<Callback<void(Status)>> defragment_callers_;
-  std::size_t served_callers_ = 0;
+  std::vector<DefragmentCaller> defragment_callers_;
+  // Set while the writer works for those callers. It reports back through finish_stage().
+  std::optional<std::chrono::steady_clock::time_point> defragment_begun_;
   std::string repack_obstacle_;
   bool is_housekeeping_ = false;  // do_housekeeping() is posted or running
   int idle_ticks_ = 0;

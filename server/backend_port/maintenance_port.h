@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -28,12 +29,19 @@ class SnapshotStream {
 
 class MaintenancePort {
  public:
+  // True while a caller of defragment() has time for an optional repack. Thread: main.
+  using HasTime = std::function<bool()>;
+
   virtual ~MaintenancePort() = default;
   [[nodiscard]] virtual std::unique_ptr<SnapshotStream> open_snapshot() = 0;
   // Repacks the backend and returns its free pages to the file system, in slices between other
   // work. Calls back on the main thread once the space is back, and the replica knows the new size.
   // Waits for snapshots without a time limit. Any other obstacle only puts the repack off.
-  virtual void defragment(Callback<void(Status)> done) = 0;
+  //
+  // A repack that frees little (repack_rule.h) only removes the bytes of compacted values. It comes
+  // last and is optional: at any obstacle, or once `has_time` is false, the call succeeds without
+  // it.
+  virtual void defragment(HasTime has_time, Callback<void(Status)> done) = 0;
   // What prevents a repack that was due or requested. Empty if nothing does.
   [[nodiscard]] virtual std::string repack_obstacle() const { return {}; }
   // True from an I/O error in a read until a verification has read the whole file.

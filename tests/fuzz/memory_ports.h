@@ -40,7 +40,7 @@ class Ports : public replica::LogPort,
   void send(std::vector<raft::Message>) override {}
   void later(Callback<void()> work) override { loop_.post(std::move(work)); }
   std::unique_ptr<replica::SnapshotStream> open_snapshot() override { return {}; }
-  void defragment(Callback<void(Status)> done) override { done(Status{}); }
+  void defragment(HasTime /*has_time*/, Callback<void(Status)> done) override { done(Status{}); }
 
  private:
   sim::ManualExecutor& loop_;

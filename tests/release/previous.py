@@ -17,6 +17,10 @@ REWORDED: dict[str, str] = {}
 # and so does one that no longer differs, unless its reason begins with "sometimes: ".
 # A reworded stable message belongs in docs/upgrade.md.
 ACCEPTED: dict[tuple[str, str], str] = {
+    **{("tests", f"repack RepackTest.{case}"):
+       "defrag also repacks for less than 2%: only that removes the bytes of compacted values"
+       for case in ("test_defrag_does_not_rewrite_the_store_for_a_hundredth",
+                    "test_defrag_repacks_for_a_tenth_and_only_once")},
     **{("tests", f"db_link DbLinkTest.{case}"):
        "a start keeps every member/snap/db that differs from table.db: it may be the only backup"
        for case in ("test_an_outdated_copy_of_the_backend_is_reported_and_not_kept",

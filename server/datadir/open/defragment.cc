@@ -33,7 +33,15 @@ Status defragment(const Layout& place, const Log& log) {
     }
     (void)file.writer().checkpoint();
     file.writer().truncate_write_ahead();
-    return next ? Status{} : next.error();
+    if (!next) return next.error();
+    while (vacuum.has_optional_repack()) {
+      if (const Status copied = vacuum.step_optional_repack(); !copied) {
+        log.warn("the backend may be corrupt", {{"error", copied.error().message}});
+      }
+    }
+    (void)file.writer().checkpoint();  // makes the rename durable
+    file.writer().truncate_write_ahead();
+    return {};
   } catch (const std::runtime_error& failed) {
     return Error{Code::unavailable, failed.what()};
   }

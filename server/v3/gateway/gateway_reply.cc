@@ -92,6 +92,8 @@ Status GatewayCall::set_deadline(std::string_view timeout) {
   const auto too_late = [] { return Error{Code::deadline_exceeded, "context deadline exceeded"}; };
   if (after->count() == 0) return {};  // etcd's gateway reads 0 as no limit
   if (*after < std::chrono::microseconds{1}) return too_late();
+  context_.timeout = after;
+  context_.timeout_begun = std::chrono::steady_clock::now();
   exchange_->timers().arm(deadline_, *after, [this, too_late] { end(too_late()); });
   return {};
 }

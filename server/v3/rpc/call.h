@@ -1,10 +1,12 @@
 // One RPC as a service sees it, whichever way it came in: gRPC or the JSON gateway.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -45,6 +47,9 @@ struct CallContext {
   // For the audit log: the way in, and the name in a certificate that the gateway ignores.
   std::string_view way = "grpc";
   std::string unused_common_name{};
+  // The client's grpc-timeout, and the time from which it counts.
+  std::optional<std::chrono::nanoseconds> timeout{};
+  std::chrono::steady_clock::time_point timeout_begun{};
 };
 
 // How a call ends without an error, and how it ends when its client has gone.

@@ -119,6 +119,8 @@ class GrpcCall final : public Call {
 
   void hold_compressed(bool is_held) { hold(is_decompressor_behind_, is_held); }
   void set_deadline(std::chrono::nanoseconds after) {
+    context_.timeout = after;
+    context_.timeout_begun = begun_at_;
     exchange_->timers().arm(deadline_, after, [this] { end(deadline_exceeded()); });
   }
   // Limits the time in which the request does not grow. On expiry the stream is reset, so that the

@@ -1,5 +1,7 @@
 #include "server/v3/services/maintenance_service.h"
 
+#include <chrono>
+
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/request.h"
 #include "server/v3/rpc/services.h"
@@ -34,6 +36,14 @@ void change_alarm(Services& services, const CallPtr& call,
             if (!applied) return call->fail(applied.error());
             respond_with_alarms(services, *call, std::get<std::vector<Alarm>>(applied->outcome));
           });
+}
+
+// The last quarter of the client's timeout is left for the step under way, and for the response.
+bool has_time_for_optional_repack(const Call& call) {
+  if (!call.is_open()) return false;
+  const CallContext& context = call.context();
+  return !context.timeout ||
+         std::chrono::steady_clock::now() - context.timeout_begun < *context.timeout / 4 * 3;
 }
 
 }  // namespace
@@ -95,7 +105,8 @@ void maintenance_defragment(Services& services, const CallPtr& call, std::string
   if (!parse_or_fail(message, *call, request)) return;
   if (!permit(services, *call, auth::Action::defragment)) return;
   const auto defragment = [&services, call] {
-    services.maintenance.defragment([call](Status status) {
+    const auto has_time = [call] { return has_time_for_optional_repack(*call); };
+    services.maintenance.defragment(has_time, [call](Status status) {
       if (!status) return call->fail(status.error());
       call->send(Reply{etcdserverpb::DefragmentResponse{}});
     });

@@ -1,13 +1,21 @@
 """Where values are on the disk, and how to be rid of old ones (docs/kubernetes.md)."""
 
+import os
 import pathlib
+import random
+import re
 import shutil
+import subprocess
 
 from support.cases.member_case import MemberCase, main
 from support.cluster_member import await_same_hash, change_members, write_again
-from support.ctl import ctl_output, endpoints
+from support.ctl import CTL, ctl_output, endpoints, run_ctl
+from support.encoding import b64
 
 SECRET = "hunter2."
+MANUAL = (pathlib.Path(__file__).parents[3] / "docs/kubernetes.md").read_text()
+RECIPE, PROOF = re.search(r"(?s)To remove the plain text:.*?```sh(.*?)```.*?logs `(.*?)`",
+                          MANUAL).groups()
 
 
 def files_with_secret(directory):
@@ -19,7 +27,52 @@ def files_with_secret(directory):
     return {path.name for path in pathlib.Path(directory).rglob("*") if has_secret(path)}
 
 
+def put_together(member, pairs):
+    return member.ask("kv/txn", {"success": [
+        {"request_put": {"key": b64(key), "value": b64(value)}} for key, value in pairs]})
+
+
+def compact(member):
+    member.ask("kv/compaction", {"revision": member.status()["header"]["revision"],
+                                 "physical": True})
+
+
 class PlainTextTest(MemberCase):
+    def member_with_secrets_in_merged_pages(self):
+        """SQLite leaves the bytes of moved rows behind. The gaps are below 2% of the store."""
+        member, rng = self.single(), random.Random(1)
+        for first in range(0, 12000, 60):
+            put_together(member, [(f"pod/{first + each:05}", "p" * 1900) for each in range(60)])
+        for number in range(400):
+            put_together(member, [
+                (f"secret/{number}", SECRET * rng.randrange(5, 75)),
+                (f"map/{number}", "m" * rng.randrange(100, 900)),
+                *[(f"lease/{each}", "l" * rng.randrange(300, 600))
+                  for each in range(rng.randrange(2, 20))]])
+        compact(member)
+        for first in range(0, 400, 100):
+            put_together(member, [(f"secret/{first + each}", "c" * 300) for each in range(100)])
+        return member
+
+    def check_backend_is_clean(self, member, log):
+        self.assertEqual({name for name in files_with_secret(member.directory)
+                          if not name.endswith(".wal")}, set())
+        self.assertIn(PROOF, log)
+
+    def test_the_recipe_cleans_merged_pages(self):
+        member = self.member_with_secrets_in_merged_pages()
+        subprocess.run(["sh", "-ec", 'quoratectl() { "$0" "$ENDPOINTS" "$@"; }' + RECIPE, CTL],
+                       env={**os.environ, "ENDPOINTS": endpoints(member)}, check=True)
+        member.await_line("finished defragment")
+        self.check_backend_is_clean(member, member.log())
+
+    def test_defrag_of_a_stopped_member_cleans_merged_pages(self):
+        member = self.member_with_secrets_in_merged_pages()
+        compact(member)
+        member.stop()
+        done = run_ctl("defrag", f"--data-dir={member.directory}", status=0)
+        self.check_backend_is_clean(member, done.stderr)
+
     def overwrite_secrets(self, members):
         for text in (SECRET, "cipher.."):
             for repeats in (1, 100, 2000):  # within a page, and in overflow pages

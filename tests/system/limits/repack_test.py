@@ -7,14 +7,16 @@ import shutil
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
-from support.cases.small_disk import SmallDiskCase, main
+from support.cases.small_disk import SmallDiskCase, main, take_space
 from support.ctl import endpoints, findings_at, run_ctl
 from support.encoding import b64
 from support.member import MEGABYTE
+from support.slow_disk import is_strace_allowed, strace
 from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 QUOTA = 8 * MEGABYTE
 REWROTE = "rewrote the backend"
+NO_REPACK = "defragment did not repack"
 VALUE = b64("v" * 360)  # ten rows fill a page
 KEYS_PER_MEGABYTE = 2560
 
@@ -75,13 +77,49 @@ class RepackTest(SmallDiskCase):
         self.assertIn(reason, report["findings"][0]["problem"])
         member.await_line(reason.split(":")[0])
 
-    def test_defrag_does_not_rewrite_the_store_for_a_hundredth(self):
-        member = self.single()
-        write(member, range(12 * KEYS_PER_MEGABYTE))
-        write(member, range(0, 12 * KEYS_PER_MEGABYTE, 100))
-        defrag(member)
-        self.assertGreater(gaps(member), 65536)
+    def check_gives_up(self, member, reason):
+        member.await_line("finished defragment")
+        lines = [line for line in member.lines() if NO_REPACK in line["msg"]]
+        self.assertIn(reason, lines[-1]["reason"])
         self.assertNotIn(REWROTE, member.log())
+        self.assertNotIn("cannot be rewritten", member.log())
+        self.assertNotIn("repack_obstacle", member.ask("inspect/overview", {}))
+        wait_for("the copy is gone", lambda: not os.path.exists(member.backend + "-vacuum"))
+
+    def test_an_optional_repack_gives_way_to_an_open_shell(self):
+        member = self.single()
+        write(member, range(KEYS_PER_MEGABYTE))
+        with member.open_shell("SELECT count(*) FROM revisions;"):
+            member.ask("maintenance/defragment", {})
+            self.check_gives_up(member, "another program has the file open")
+        member.ask("maintenance/defragment", {})
+        self.assertEqual(member.log().count(REWROTE), 1)
+
+    def test_an_optional_repack_leaves_the_reserve_alone(self):
+        member = self.on_disk("a", 64, f"--wal-segment-bytes={MEGABYTE}")
+        member.forms([member])
+        write(member.start(), range(2 * KEYS_PER_MEGABYTE))
+        take_space(member, leave=14 * MEGABYTE)  # the reserve is a quarter of the disk
+        defrag(member)
+        self.check_gives_up(member, "reserve")
+
+    def test_an_optional_repack_ends_before_the_clients_deadline(self):
+        """Each slice of the copy waits 0.5 s for its fsync, so the repack needs over 8 s."""
+        if not is_strace_allowed():
+            self.skipTest("strace cannot trace here")
+        member = self.single()
+        member.put_many((f"{number:03}", "v" * 500_000) for number in range(140))
+        member.stop()
+        member.start(through=[*strace("500ms"), "-D", "--seccomp-bpf", "-o", os.devnull,
+                              "-P", member.backend + "-vacuum"])
+        run_ctl(endpoints(member), "defrag", "--command-timeout=8s", status=0)
+        self.check_gives_up(member, "too little time")
+        gateway = member.new_connection()
+        self.addCleanup(gateway.close)
+        gateway.request("POST", "/v3/maintenance/defragment", "{}", {"Grpc-Timeout": "8S"})
+        self.assertEqual(gateway.getresponse().status, 200)
+        member.await_line(NO_REPACK, 2)
+        self.check_gives_up(member, "too little time")
 
     def test_a_hard_link_is_no_obstacle(self):
         member = self.single()
@@ -147,14 +185,12 @@ class RepackTest(SmallDiskCase):
         self.assertEqual(member.log().count(REWROTE), 1)
         self.assertEqual(os.path.getsize(member.backend), in_use(member))
 
-    def test_defrag_repacks_for_a_tenth_and_only_once(self):
+    def test_defrag_repacks_once_for_a_tenth(self):
         member = self.single()
         leave_gaps(member, 4)
         member.stop()
         self.assertAlmostEqual(gaps(member.start()) / MEGABYTE, 0.4, delta=0.05)
         self.check_defrag_frees_the_gaps(member)
-        member.stop()
-        defrag(member.start())
         self.assertEqual(member.log().count(REWROTE), 1)
 
     def test_defrag_and_status_name_an_open_shell_until_it_exits(self):

@@ -193,7 +193,8 @@ TEST_CASE("a repack gives way to a compaction") {
   }
   SUBCASE("so does a requested one, and the request succeeds") {
     std::optional<Status> defragmented;
-    f.file.defragment([&](Status status) { defragmented = std::move(status); });
+    f.file.defragment([] { return true; },
+                      [&](Status status) { defragmented = std::move(status); });
     CHECK_FALSE(compact(1, 12'000));
     f.wait_for([&] { return defragmented.has_value(); });
     CHECK(defragmented->has_value());

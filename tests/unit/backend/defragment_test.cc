@@ -50,14 +50,15 @@ struct DefragmentFixture {
     wait_for([&] { return is_dropped; });
   }
   void defragment() {
-    file.defragment([this](const Status& status) {
-      CHECK(status.has_value());
-      ++times;
-    });
+    file.defragment([] { return true; },
+                    [this](const Status& status) {
+                      CHECK(status.has_value());
+                      ++times;
+                    });
   }
   Status await_defragment() {
     std::optional<Status> result;
-    file.defragment([&](const Status& status) { result.emplace(status); });
+    file.defragment([] { return true; }, [&](const Status& status) { result.emplace(status); });
     wait_for([&] { return result.has_value(); });
     return *result;
   }
@@ -166,6 +167,37 @@ TEST_CASE("a caller that comes during a run gets back the pages that it has free
   CHECK_FALSE(f.file.is_defragmenting());
   f.defragment();  // with nothing to give back
   f.wait_for([&] { return f.times == 3; });
+}
+
+TEST_CASE("each caller waits for the optional repack only as long as it has time") {
+  const TempDir dir;
+  DefragmentFixture f{dir};
+  f.put(1, 20'000);
+  std::filesystem::create_hard_link(f.path, dir.file("before.db"));
+  const auto has_copy = [&] { return std::filesystem::exists(f.path + "-vacuum"); };
+  const auto is_replaced = [&] {
+    return !std::filesystem::equivalent(f.path, dir.file("before.db"));
+  };
+  bool has_time = true;
+  std::optional<Status> first;
+  std::optional<Status> second;
+  f.file.defragment([&] { return has_time; }, [&](const Status& status) { first.emplace(status); });
+  f.wait_for(has_copy);
+  f.file.defragment([] { return false; }, [&](const Status& status) { second.emplace(status); });
+  f.wait_for([&] { return second.has_value(); });
+  CHECK(second->has_value());
+  CHECK_FALSE(first.has_value());
+  CHECK(has_copy());
+  SUBCASE("the first has time") {}
+  SUBCASE("its time runs out too") {
+    has_time = false;
+  }
+  f.wait_for([&] { return first.has_value(); });
+  CHECK(first->has_value());
+  CHECK(is_replaced() == has_time);
+  CHECK_FALSE(has_copy());
+  CHECK_FALSE(f.file.is_defragmenting());
+  CHECK(f.file.repack_obstacle().empty());
 }
 
 TEST_CASE("closing during a defragmentation loses nothing") {

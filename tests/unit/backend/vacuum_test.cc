@@ -110,7 +110,7 @@ TEST_CASE_FIXTURE(SparseFixture, "a request repacks sparse pages, and leaves pac
   CHECK(*request() == Vacuum::Next::done);
 }
 
-TEST_CASE_FIXTURE(VacuumFixture, "a request rewrites no file for gaps below the threshold") {
+TEST_CASE_FIXTURE(VacuumFixture, "a repack for gaps below the threshold is optional") {
   vacuum.begin(Vacuum::Trigger::request);
   check_finishes();
   write_rows(file.writer(), 4001, 1000, 2, std::string(200, 'v'));
@@ -120,6 +120,48 @@ TEST_CASE_FIXTURE(VacuumFixture, "a request rewrites no file for gaps below the 
   REQUIRE(file.writer().size().gap_bytes > 64 << 10);
   check_finishes();
   CHECK_FALSE(is_replaced());
+  REQUIRE(vacuum.step_optional_repack().has_value());
+  REQUIRE(has_copy());
+  std::optional<Database> other;
+  int compactions = 0;
+  SUBCASE("no obstacle") {}
+  SUBCASE("a snapshot") {
+    other.emplace(path, Database::Access::scan);
+  }
+  SUBCASE("a program without a lock") {
+    other.emplace(path, Database::Access::write);
+  }
+  SUBCASE("one compaction") {
+    compactions = 1;
+  }
+  SUBCASE("two compactions") {
+    compactions = 2;
+  }
+  for (int n = 0; n < compactions; ++n) {
+    vacuum.note_compaction(set_of(3001, 3500));
+    REQUIRE_FALSE(has_copy());
+    if (vacuum.has_optional_repack()) REQUIRE(vacuum.step_optional_repack().has_value());
+  }
+  while (vacuum.has_optional_repack()) REQUIRE(vacuum.step_optional_repack().has_value());
+  CHECK(is_replaced() == (!other && compactions < 2));
+  CHECK_FALSE(has_copy());
+  CHECK_FALSE(vacuum.is_repacking());
+  CHECK(vacuum.repack_obstacle().empty());
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a requested repack that a compaction cancels begins again once") {
+  write_rows(file.writer(), 4001, 10'000, 2, std::string(200, 'v'));
+  for (std::int64_t row = 4001; row < 14'000; row += 20) drop(row, row + 9);
+  begin_copy();
+  REQUIRE(vacuum.is_repacking());
+  vacuum.note_compaction(set_of(3001, 3500));
+  CHECK_FALSE(has_copy());
+  CHECK(vacuum.waits_for_compaction());
+  REQUIRE(*vacuum.step() == Vacuum::Next::step);
+  CHECK(has_copy());
+  vacuum.note_compaction(set_of(3001, 3500));
+  CHECK_FALSE(vacuum.is_repacking());
+  CHECK_FALSE(vacuum.has_optional_repack());
 }
 
 TEST_CASE_FIXTURE(SparseFixture, "a request waits for a snapshot, but not for another program") {

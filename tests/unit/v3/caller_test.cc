@@ -34,7 +34,7 @@ void handle(Services& /*services*/, const CallPtr& /*call*/, std::string_view me
 class NoMaintenance final : public replica::MaintenancePort {
  public:
   std::unique_ptr<replica::SnapshotStream> open_snapshot() override { return nullptr; }
-  void defragment(Callback<void(Status)> done) override { done(Status{}); }
+  void defragment(HasTime /*has_time*/, Callback<void(Status)> done) override { done(Status{}); }
 };
 
 struct World {

@@ -366,7 +366,8 @@ void Judge::check_member(const MemberState& member) {
   } else if (member.has_read_errors) {
     add(Health::warning, "disk", name + " cannot read its disk.",
         "Look for I/O errors in the kernel log. The member is ready again once it has read all "
-        "of its data.");
+        "of its data. If the errors stay, replace it with `quoratectl member replace`. If it is "
+        "the only member, restore a snapshot.");
   }
   if (member.lacks_client_memory) {
     add(Health::warning, "client-memory",

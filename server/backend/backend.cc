@@ -12,6 +12,7 @@
 #include "common/sys/worker_thread.h"
 #include "server/backend/read/row_pipe.h"
 #include "server/backend/read/row_reader.h"
+#include "server/backend/reread_schedule.h"
 #include "server/backend/snapshot/snapshot_spool.h"
 #include "server/backend/verifier.h"
 #include "server/backend/writer_thread.h"
@@ -119,7 +120,7 @@ struct Backend::State {
     }
     if (found.outcome != Outcome::unknown) has_failed_read = found.outcome == Outcome::unreadable;
     // The member is not ready until it has read the whole file.
-    if (has_failed_read) verifier.request(std::chrono::seconds{1});
+    has_failed_read ? rereads.note_failure() : rereads.note_success();
   }
 
   // Runs on one of the backend's threads. Corruption counts only if a second reading finds it too.
@@ -135,8 +136,7 @@ struct Backend::State {
         if (is_corrupt) report_corruption(error.as_failed_read().message);
         if (error.cause() == SqliteError::Cause::unreadable) {
           executor.post([this] {
-            has_failed_read = true;
-            verifier.request();
+            if (!std::exchange(has_failed_read, true)) verifier.request();
           });
         }
         return error.as_failed_read();
@@ -150,6 +150,7 @@ struct Backend::State {
   std::function<void(std::chrono::nanoseconds)> on_snapshot;
   std::function<void(const Corruption&)> on_corruption;
   bool has_failed_read = false;
+  RereadSchedule rereads;
   std::atomic<bool> is_closing = false;
   MappedRows mapped;
   Residency residency;  // the main thread's
@@ -338,6 +339,7 @@ void Backend::on_defragmented(std::function<void(std::chrono::nanoseconds)> call
 
 void Backend::tick() {
   state_->writer.tick();
+  if (state_->rereads.tick()) state_->verifier.request();
 }
 
 }  // namespace quorate::backend

@@ -1,7 +1,5 @@
 #include "server/backend/verifier.h"
 
-#include <thread>
-
 namespace quorate::backend {
 
 void Verifier::verify(Callback<void(const Verification&)> done) {
@@ -9,13 +7,12 @@ void Verifier::verify(Callback<void(const Verification&)> done) {
   request();
 }
 
-void Verifier::request(std::chrono::milliseconds pause) {
+void Verifier::request() {
   is_requested_ = running_.has_value();
   if (is_requested_) return;
   running_ = std::exchange(waiting_, {});
   if (!thread_) thread_.emplace("verify");
-  thread_->post([this, pause] {
-    std::this_thread::sleep_for(pause);
+  thread_->post([this] {
     executor_.post([this, found = verify_file(path_, is_cancelled_)] { finish(found); });
   });
 }

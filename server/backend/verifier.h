@@ -2,7 +2,6 @@
 #pragma once
 
 #include <atomic>
-#include <chrono>
 #include <functional>
 #include <optional>
 #include <string>
@@ -28,8 +27,8 @@ class Verifier {
 
   // The outcome comes from a reading that begins after this call. Callers that wait share one.
   void verify(Callback<void(const Verification&)> done);
-  // The same, if only the listener needs the outcome. The reading begins after `pause`.
-  void request(std::chrono::milliseconds pause = {});
+  // The same, if only the listener needs the outcome.
+  void request();
 
  private:
   using Callers = std::vector<Callback<void(const Verification&)>>;

@@ -245,7 +245,7 @@ class FlippedBit(MemberCase):
             self.assertRaisesRegex(Wrong, "disk I/O error", member.ask, "maintenance/hashkv", {})
             self.assertFalse(member.is_ready())
             self.assertTrue(member.ask("inspect/overview", {})["members"][0]["read_errors"])
-            self.assertIn("cannot read its disk", ctl(*status).stdout)
+            self.assertRegex(ctl(*status).stdout, r"(?s)cannot read its disk.*member\s+replace")
         wait_for("it is ready", member.is_ready)
         self.assertIn("is healthy", ctl(*status).stdout)
 

@@ -13,6 +13,7 @@ backend_test = executable(
   'mapped_rows_test.cc',
   'page_gaps_test.cc',
   'refusal_test.cc',
+  'reread_schedule_test.cc',
   'row_loader_test.cc',
   'row_reader_test.cc',
   'row_scan_test.cc',

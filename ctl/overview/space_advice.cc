@@ -116,7 +116,8 @@ std::string full_disk_advice(const MemberState& member) {
   }
   return advice +
          "Enlarge the disk, or delete other files there. The server then resumes automatically. "
-         "If `quoratectl du` shows much history, a compaction frees space too.";
+         "If `quoratectl du` shows much history, a compaction frees space too. If `df` shows free "
+         "space, check the disk quota of the server's user.";
 }
 
 void add_space_findings(const ClusterState& state, std::vector<Finding>& findings) {

@@ -226,6 +226,10 @@ void Backend::on_checkpoint(std::function<void(const replica::BackendWritten&)> 
   state_->writer.on_checkpoint(std::move(callback));
 }
 
+void Backend::on_hidden_limit(std::function<void()> callback) {
+  state_->writer.on_hidden_limit(std::move(callback));
+}
+
 void Backend::on_commit(std::function<void(std::chrono::nanoseconds)> callback) {
   state_->writer.on_commit(std::move(callback));
 }

@@ -74,6 +74,8 @@ class Backend final : public replica::BackendPort, public replica::MaintenancePo
   // Called on the main thread once for every transaction of batches, when it has become durable.
   // The duration is that of the transaction plus the syncs of its checkpoint.
   void on_commit(std::function<void(std::chrono::nanoseconds)> callback);
+  // Called on the main thread when the backend runs into a limit that the free space hides.
+  void on_hidden_limit(std::function<void()> callback);
 
   // Called on the main thread whenever a read, a write or a verification finds the file corrupt.
   // After a write, the backend writes nothing more; without this callback it ends the process.

@@ -1,6 +1,8 @@
 #include "server/backend/full_disk.h"
 
 #include <algorithm>
+#include <cerrno>
+#include <fcntl.h>
 #include <limits>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -49,6 +51,16 @@ bool can_grow_to(const KeptFile& file, std::uint64_t bytes) {
   if (::fstat(file.descriptor(), &status) != 0) return true;
   const auto size = static_cast<std::uint64_t>(status.st_size);
   return bytes <= size || bytes - size <= writable_bytes(file);
+}
+
+bool meets_hidden_limit(const KeptFile& file, std::uint64_t bytes) {
+  struct ::stat status {};
+  if (::fstat(file.descriptor(), &status) != 0) return false;
+  const off_t growth = static_cast<off_t>(bytes) - status.st_size;
+  // The last space of a disk that is visibly low is left to the write-ahead file.
+  if (growth <= 0 || static_cast<std::uint64_t>(growth) > writable_bytes(file) / 4) return false;
+  return ::fallocate(file.descriptor(), FALLOC_FL_KEEP_SIZE, status.st_size, growth) != 0 &&
+         errno == EDQUOT;
 }
 
 std::size_t write_ahead_file_bytes(Database& database) {

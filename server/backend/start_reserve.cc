@@ -1,6 +1,9 @@
 #include "server/backend/start_reserve.h"
 
+#include <algorithm>
+#include <cerrno>
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "common/fs/descriptor.h"
@@ -17,23 +20,34 @@ std::filesystem::path reserve_beside(const std::filesystem::path& backend) {
   return backend.parent_path() / "reserve";
 }
 
-// False if the disk is full, or the file system cannot allocate space in advance.
-bool allocate(const Descriptor& file, off_t bytes) {
-  return file.is_open() && ::posix_fallocate(file.get(), 0, bytes) == 0;
+off_t reserved_bytes(const std::filesystem::path& backend) {
+  struct ::stat status {};
+  return held::stat(reserve_beside(backend).c_str(), &status) == 0 ? status.st_size : 0;
+}
+
+bool is_exhausted_beside(const std::filesystem::path& backend) {
+  return is_disk_exhausted(Descriptor::open(backend.parent_path(), O_PATH).get());
+}
+
+// The free space does not show a user's disk quota, so this tests whether the file can grow by
+// `spare_bytes` beyond its size. Returns an error number, or 0.
+int allocate_reserve(const Descriptor& file, off_t spare_bytes) {
+  if (!file.is_open()) return errno;
+  if (const int error = ::posix_fallocate(file.get(), 0, kBytes + spare_bytes)) return error;
+  return ::ftruncate(file.get(), kBytes) == 0 ? 0 : errno;
 }
 
 }  // namespace
 
-// The free space does not show a user's disk quota, so this tests whether the file can grow.
 StartReserve::StartReserve(const std::filesystem::path& backend)
-    : path_{reserve_beside(backend)}, was_exhausted_{is_exhausted()} {
-  const Descriptor file = Descriptor::open(path_, O_WRONLY);
-  if (!allocate(file, 2 * kBytes) || ::ftruncate(file.get(), kBytes) != 0) release(backend);
+    : backend_{backend}, was_exhausted_{is_exhausted_beside(backend)} {
+  const Descriptor file = Descriptor::open(reserve_beside(backend), O_RDWR);
+  if (allocate_reserve(file, kBytes) != 0) release(backend);
 }
 
 // The stop itself may have freed space, and then deletes the three files.
 StartReserve::~StartReserve() {
-  if (was_exhausted_) keep();
+  if (was_exhausted_) keep(backend_);
 }
 
 bool StartReserve::release(const std::filesystem::path& backend) {
@@ -41,18 +55,36 @@ bool StartReserve::release(const std::filesystem::path& backend) {
 }
 
 bool StartReserve::release() {
-  is_kept_ = false;
   was_exhausted_ = true;
-  return held::unlink(path_.c_str()) == 0;
+  return release(backend_);
 }
 
-bool StartReserve::is_exhausted() const {
-  return is_disk_exhausted(Descriptor::open(path_.parent_path(), O_PATH).get());
+bool StartReserve::release_half() {
+  if (is_exhausted_beside(backend_)) return false;
+  if (!is_whole(backend_)) return true;
+  was_exhausted_ = true;
+  const Descriptor file = Descriptor::open(reserve_beside(backend_), O_WRONLY);
+  if (::ftruncate(file.get(), kBytes / 2) != 0) release();
+  return true;
 }
 
-void StartReserve::keep() {
-  if (is_kept_ || !disk_space(path_.parent_path()) || is_exhausted()) return;
-  is_kept_ = allocate(Descriptor::open(path_, O_WRONLY | O_CREAT), kBytes);
+bool StartReserve::is_whole(const std::filesystem::path& backend) {
+  return reserved_bytes(backend) == kBytes;
+}
+
+// Puts resume with the file, so there must be spare bytes for their backlog too.
+bool StartReserve::keep(const std::filesystem::path& backend) {
+  const off_t bytes = reserved_bytes(backend);
+  if (bytes == kBytes) return true;
+  const auto disk = disk_space(backend.parent_path());
+  if (!disk) return true;
+  if (is_exhausted_beside(backend)) return false;
+  const Descriptor file = Descriptor::open(reserve_beside(backend), O_RDWR | O_CREAT);
+  const auto spare_bytes = std::min<std::uint64_t>(disk->free_bytes / 4, kSpareBytes);
+  const int error = allocate_reserve(file, static_cast<off_t>(spare_bytes));
+  // A failed allocation may keep a part of the space.
+  if (error != 0 && ::ftruncate(file.get(), bytes) != 0) release(backend);
+  return error != ENOSPC && error != EDQUOT;
 }
 
 }  // namespace quorate::backend

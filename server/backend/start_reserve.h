@@ -1,6 +1,7 @@
 // Reserves some disk space, so that a server can start while the disk is full.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 
 namespace quorate::backend {
@@ -8,8 +9,14 @@ namespace quorate::backend {
 // A start creates DIR/LOCK, table.db-wal and table.db-shm. If the disk has filled since the last
 // stop, it frees a file beside the backend for them. That works once, so a stop on an exhausted
 // disk leaves the three files, and later starts need no space (common/fs/lasting_file.h).
+//
+// Under a user's disk quota, this file is also the only space for deletes. So the server refuses
+// puts while it is not whole.
 class StartReserve {
  public:
+  // keep() has seen this much free space, unless the disk reports little.
+  static constexpr std::uint64_t kSpareBytes = std::uint64_t{16} << 20;
+
   // Frees the file if the disk is full. Requires: the backend is not open yet.
   explicit StartReserve(const std::filesystem::path& backend);
   ~StartReserve();
@@ -21,15 +28,17 @@ class StartReserve {
   // The same for a running server, whose vacuum needs a little space to return much more.
   bool release();
 
-  // Creates the file if it is missing and the disk is not exhausted.
-  void keep();
+  // Frees half of the file if the backend has met a limit that the free space does not show. The
+  // other half stays for the WAL, which must take the deletes. False if the disk is visibly full.
+  [[nodiscard]] bool release_half();
+
+  // Makes the file whole once there is space to spare. False if there is no space for that.
+  static bool keep(const std::filesystem::path& backend);
+  [[nodiscard]] static bool is_whole(const std::filesystem::path& backend);
 
  private:
-  [[nodiscard]] bool is_exhausted() const;
-
-  std::filesystem::path path_;
+  std::filesystem::path backend_;
   bool was_exhausted_;
-  bool is_kept_ = false;
 };
 
 }  // namespace quorate::backend

@@ -64,6 +64,7 @@
 #include "common/fs/held_directory.h"
 #include "common/overload.h"
 #include "common/stop_process.h"
+#include "server/backend/full_disk.h"
 #include "server/backend/lock_holders.h"
 
 namespace quorate::backend {
@@ -373,6 +374,7 @@ bool WriterThread::retry_making_space(Work&& work) {
       work();
     } catch (const SqliteError& error) {
       if (error.cause() != SqliteError::Cause::full) throw;
+      note_lack_of_space();
       vacuum_.discard_copy(error.what());
       writer().make_space();
       checkpoint();
@@ -406,6 +408,27 @@ void WriterThread::pause_before_retry(const SqliteError& error, int failures) {
   std::this_thread::sleep_for(kRetryPause);
 }
 
+// Puts must stop at once: each adds to a backlog that has to be written before any delete.
+void WriterThread::note_lack_of_space() {
+  if (!reserve_.release_half()) return;
+  executor_.post([this] {
+    if (on_hidden_limit_) on_hidden_limit_();
+  });
+}
+
+// Under a user's disk quota, a checkpoint could use up the last space and still not finish. So its
+// space is allocated before each commit. If that fails, the earlier commits still fit into the
+// file, and the write-ahead file can then return its own space.
+void WriterThread::secure_checkpoint(std::size_t added_bytes) {
+  if (added_bytes == 0) return;
+  const auto used_bytes = static_cast<std::uint64_t>(writer().size().used_bytes);
+  if (!meets_hidden_limit(file_.file(), used_bytes + added_bytes)) return;
+  note_lack_of_space();
+  vacuum_.discard_copy("the disk quota is used up");
+  writer().make_space();
+  checkpoint();
+}
+
 void WriterThread::commit_queue() {
   Queue queued;
   {
@@ -424,6 +447,7 @@ void WriterThread::commit_queue() {
     part.callbacks.push_back(std::move(queued.callbacks[i]));
     if (bytes < bytes_max && i + 1 < queued.batches.size()) continue;
     vacuum_.note_write(bytes);
+    retry([&] { secure_checkpoint(bytes); });
     if (!commit(std::exchange(part, {}))) return;
     bytes = 0;
   }
@@ -472,7 +496,7 @@ void WriterThread::warn_of_long_reader() {
 
 void WriterThread::do_housekeeping(Pace pace) {
   if (is_halted_) return;
-  reserve_.keep();
+  lacks_reserve_ = !StartReserve::keep(options_.path);
   const int ticks_max =
       std::exchange(has_new_commit_, false) ? kUnsyncedTicksMax : kUnsyncedTicksMin;
   retry([&] {
@@ -593,7 +617,8 @@ void WriterThread::consider_vacuum(Pace pace) {
   const replica::BackendSize size = writer().size();
   has_free_pages_ = std::cmp_greater(unused_bytes(size), options_.checkpoint_bytes);
   const VacuumPolicy::Facts facts{Clock::now(), pace == Pace::idle, size,
-                                  writer().free_disk_bytes(), compactions_ > 0};
+                                  lacks_reserve_ ? 0 : writer().free_disk_bytes(),
+                                  compactions_ > 0};
   const std::optional<std::int64_t> kept_bytes = vacuum_policy_.decide(facts);
   const bool is_stepping = vacuum_state_ == VacuumState::stepping;
   if (vacuum_policy_.wants_repack(size) || is_repack_due_for_disk(size, facts.free_disk_bytes)) {

@@ -64,6 +64,7 @@ class WriterThread {
   // See Backend.
   void on_checkpoint(CheckpointCallback callback) { on_checkpoint_ = std::move(callback); }
   void on_commit(DurationCallback callback) { on_commit_ = std::move(callback); }
+  void on_hidden_limit(std::function<void()> callback) { on_hidden_limit_ = std::move(callback); }
   void on_defragmented(DurationCallback callback) { on_defragmented_ = std::move(callback); }
   void on_corruption(CorruptionCallback callback);  // the row check reports it unconfirmed
 
@@ -107,6 +108,8 @@ class WriterThread {
   void check_rows(Pace pace);
   void check_slices(std::chrono::nanoseconds time_max);
   void retry_checkpoint();
+  void note_lack_of_space();
+  void secure_checkpoint(std::size_t added_bytes);
   void warn_of_long_reader();
   void drop_slice(Deletion job);
   void consider_vacuum(Pace pace);
@@ -120,7 +123,8 @@ class WriterThread {
   Executor& executor_;
   Log log_;
   Options options_;
-  StartReserve reserve_;  // before the writer, which may need the space to open the backend
+  bool lacks_reserve_ = false;  // the vacuum then treats the disk as full
+  StartReserve reserve_;        // before the writer, which may need the space to open the backend
   BackendFile file_;
 
   // ---- The writer's side
@@ -152,6 +156,7 @@ class WriterThread {
   // ---- The main thread's side
   CheckpointCallback on_checkpoint_;
   DurationCallback on_commit_;
+  std::function<void()> on_hidden_limit_;
   DurationCallback on_defragmented_;
   std::vector<DefragmentCaller> defragment_callers_;
   // Set while the writer works for those callers. It reports back through finish_stage().

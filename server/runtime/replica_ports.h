@@ -71,6 +71,7 @@ class WalPort final : public replica::LogPort {
     const std::uint64_t limit = std::bit_floor(std::max(bytes / 8, kSegmentBytesMin));
     if (limit != segment_bytes_max_) wal_.limit_segments(segment_bytes_max_ = limit);
   }
+  [[nodiscard]] bool is_out_of_space() const { return wal_.is_out_of_space(); }  // any thread
   // How long the disk has had pending writes without finishing one; 0 if none is pending.
   [[nodiscard]] std::chrono::nanoseconds waits() const {
     return under_way_ == 0 ? std::chrono::nanoseconds{0} : clock_.now() - progressed_;

@@ -71,12 +71,12 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
   bool recycle_is_posted = false;
   bool has_failed = false;
   bool is_closing = false;
-  bool is_out_of_space = false;     // the disk is full; the next tick retries
   std::uint64_t bytes_written = 0;  // since the last tick
   int quiet_ticks = 0;
   bool expects_burst = false;
   Clock::Steady cautious_until;
   // Read by the main thread.
+  std::atomic<bool> is_out_of_space{false};  // the disk is full; the next tick retries
   std::atomic<std::uint64_t> disk_bytes{0};
   std::atomic<std::uint64_t> appends_done{0};
   std::uint64_t appends_asked = 0;        // main thread only
@@ -157,12 +157,16 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     std::vector<const raft::Persist*> batches;
     batches.reserve(group.size());
     for (const auto& unit : group) batches.push_back(&unit->batch);
-    if (const auto space = writer->make_space(batches); !space) {
+    Status space = writer->make_space(batches);
+    if (is_disk_full(space) && !is_out_of_space && around.free_space()) {
+      space = writer->make_space(batches);
+    }
+    if (!space) {
       if (!is_disk_full(space)) return fail(space.error());
       disk_bytes = writer->disk_bytes();
       return put_back(std::move(group), space.error());
     }
-    if (std::exchange(is_out_of_space, false)) around.log.info("the WAL has disk space again");
+    if (is_out_of_space.exchange(false)) around.log.info("the WAL has disk space again");
     const auto stats = writer->write(batches);
     if (!stats) return fail(stats.error());
     if (stats->write_time + stats->sync_time > kQuickWriteMax) {
@@ -175,7 +179,7 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
   }
 
   void put_back(std::vector<std::unique_ptr<Unit>> group, const Error& error) {
-    if (!std::exchange(is_out_of_space, true)) {
+    if (!is_out_of_space.exchange(true)) {
       around.log.error("no disk space for the WAL; writes wait until space is freed",
                        {{"error", error.message}});
     }
@@ -408,6 +412,10 @@ void Wal::tick() {
 std::uint64_t Wal::disk_bytes() const {
   thread_checker_.check();
   return state_->disk_bytes;
+}
+
+bool Wal::is_out_of_space() const {
+  return state_->is_out_of_space;
 }
 
 void Wal::dump(std::ostream& out) const {

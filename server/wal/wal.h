@@ -63,6 +63,8 @@ struct Surroundings {
   // Called with a message when a write or sync fails. It returns only in a simulation; the WAL then
   // does nothing more.
   std::function<void(std::string_view)> stop = stop_process;
+  // Called on the writing thread when the disk is full. True if it has freed some space.
+  std::function<bool()> free_space = [] { return false; };
 };
 
 // The cost of a write, for metrics. If several batches share one write, the first batch reports
@@ -121,6 +123,9 @@ class Wal {
 
   // The size of all segments and preallocated files, as of the last write.
   [[nodiscard]] std::uint64_t disk_bytes() const;
+
+  // True while writes wait for disk space. Thread: any thread.
+  [[nodiscard]] bool is_out_of_space() const;
 
   void dump(std::ostream& out) const;
 

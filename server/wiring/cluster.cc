@@ -70,6 +70,7 @@ void Cluster::restore_state() {
   if (storage_.data().is_index_saved) index_saver_.note_saved();
   storage_.backend().on_checkpoint(
       [this](const replica::BackendWritten& written) { replica_.backend_advanced(written); });
+  storage_.backend().on_hidden_limit([this] { disk_monitor_.tick(); });
   // Return the memory that was used to read the WAL and the rows.
   release_free_heap();
   runtime_.log.info("kvstore restored", {{"current-rev", replica_.store().revision().value()}});

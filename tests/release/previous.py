@@ -21,6 +21,8 @@ ACCEPTED: dict[tuple[str, str], str] = {
        "defrag also repacks for less than 2%: only that removes the bytes of compacted values"
        for case in ("test_defrag_does_not_rewrite_the_store_for_a_hundredth",
                     "test_defrag_repacks_for_a_tenth_and_only_once")},
+    ("tests", "full_disk UserQuota.test_the_server_outlasts_a_used_up_quota_and_restarts"):
+        "puts are refused under a used-up disk quota, so that its last space is left to deletes",
     **{("tests", f"db_link DbLinkTest.{case}"):
        "a start keeps every member/snap/db that differs from table.db: it may be the only backup"
        for case in ("test_an_outdated_copy_of_the_backend_is_reported_and_not_kept",

@@ -15,6 +15,7 @@
 #include "common/text/hex.h"
 #include "server/backend/snapshot/replace_backend.h"
 #include "server/backend/sqlite/sqlite.h"
+#include "server/backend/start_reserve.h"
 #include "server/backend/tables/manifest.h"
 #include "server/datadir/agreement.h"
 #include "server/datadir/backend_facts.h"
@@ -139,7 +140,11 @@ class Opening {
   }
 
  private:
-  wal::Surroundings surroundings() { return {*out_.disk, executor_, clock_, log_}; }
+  wal::Surroundings surroundings() {
+    wal::Surroundings around{*out_.disk, executor_, clock_, log_};
+    around.free_space = [path = paths_.backend] { return backend::StartReserve::release(path); };
+    return around;
+  }
 
   wal::Options wal_options() const {
     wal::Options options;

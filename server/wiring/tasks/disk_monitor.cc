@@ -10,6 +10,7 @@
 #include "common/full_disk.h"
 #include "common/sys/disk_space.h"
 #include "server/backend/backend_copy.h"
+#include "server/backend/start_reserve.h"
 #include "server/backend/vacuum_policy.h"
 #include "server/datadir/directory_lock.h"
 #include "server/runtime/part_settings.h"
@@ -20,6 +21,8 @@ namespace {
 constexpr std::uint64_t kUnknownFreeBytes = std::numeric_limits<std::uint64_t>::max();
 // Free pages are of no use to the WAL and to the vacuum itself, so puts leave them this much.
 constexpr std::uint64_t kWorkingBytes = 8'000'000;
+// For this long after a disk quota was used up, the WAL and the backend's backlog stay small.
+constexpr std::chrono::minutes kCautionTime{1};
 
 // The backend's free pages take new rows, and the vacuum returns them to a disk that is low. So
 // they count towards the reserve. So does the vacuum's copy, which ends by freeing a larger file.
@@ -46,6 +49,7 @@ struct DiskMonitor::Space {
   std::int64_t backend_limit = replica::LimitUse::kUnlimited;
   std::int64_t file_system_bytes = 0;         // of that disk
   std::optional<std::int64_t> backend_bytes;  // see Quota::set_disk_space()
+  bool is_limit_hidden = false;  // writes have failed although the disk reports free space
 };
 
 DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
@@ -73,12 +77,22 @@ DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
     space.file_system_bytes = static_cast<std::int64_t>(
         std::min<std::uint64_t>(disk->total_bytes, replica::LimitUse::kUnlimited));
   }
+  const bool has_reserve = backend::StartReserve::is_whole(place.backend);
+  expects_reserve_ = expects_reserve_ || has_reserve;
+  if (wal_.is_out_of_space() || (expects_reserve_ && !has_reserve)) {
+    space.is_limit_hidden = space.for_puts >= kDiskSpaceMin;
+    space.for_wal = space.for_puts = 0;
+    if (space.is_limit_hidden) cautious_until_ = runtime_.clock.now() + kCautionTime;
+  } else if (runtime_.clock.now() < cautious_until_) {
+    space.for_wal = std::min(space.for_wal, backend::StartReserve::kSpareBytes);
+  }
   return space;
 }
 
 DiskMonitor::DiskMonitor(Runtime& runtime, WalPort& wal, replica::Replica& replica,
                          LeaderStepDown& step_down)
     : runtime_{runtime}, wal_{wal}, replica_{replica}, step_down_{step_down} {
+  expects_reserve_ = !backend::StartReserve::keep(data_layout(runtime_.config.member).backend);
   const Space space = measure(replica_.backend_size());
   wal_.set_free_bytes(space.for_wal);
   replica_.quota().set_disk_space(space.for_puts);
@@ -142,9 +156,12 @@ void DiskMonitor::measured(const Space& space) {
   if (is_full == std::exchange(is_full_, is_full)) return;
   const config::MemberConfig& member = runtime_.config.member;
   if (is_full) {
-    runtime_.log.error(
-        "the disk of the data directory is nearly full: puts are rejected until space is freed",
-        {{"data-dir", member.data_dir}, {"wal-dir", member.wal_dir}});
+    runtime_.log.error(space.is_limit_hidden
+                           ? "the disk reports free space, but the user's disk quota seems to be "
+                             "used up: puts are rejected until space is freed"
+                           : "the disk of the data directory is nearly full: puts are rejected "
+                             "until space is freed",
+                       {{"data-dir", member.data_dir}, {"wal-dir", member.wal_dir}});
   } else {
     runtime_.log.info("the disk of the data directory has enough free space again");
   }

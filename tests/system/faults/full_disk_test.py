@@ -1,9 +1,11 @@
 """A server on a full tmpfs, ext4 or XFS serves reads, deletes and compacts, starts again, and
 accepts puts as soon as there is space. Meanwhile `status` reports the disk."""
 
+import itertools
 import json
 import os
 import shutil
+import time
 from pathlib import Path
 from signal import SIGKILL, SIGTERM
 
@@ -30,6 +32,39 @@ def put_until_refused(member):
                 raise
             return number
     raise Wrong("the server wrote into the reserved part of the disk")
+
+
+def put_until_full(member):
+    """The server frees space on its own at first. So the refusals must last for some seconds."""
+    numbers = itertools.count()
+    last_put = time.monotonic()
+
+    def is_full():
+        nonlocal last_put
+        try:
+            while True:
+                member.put(f"k{next(numbers)}", VALUE)
+                last_put = time.monotonic()
+        except Wrong as refusal:
+            if "no space on the disk" not in str(refusal):
+                raise
+        return time.monotonic() - last_put > 3
+    wait_for("the keys fill the disk", is_full, 120)
+
+
+def check_that_deleting_brings_puts_back(case, member):
+    """Twice, because the first recovery may use up what it needs."""
+    for _ in range(2):
+        put_until_full(member)
+        case.assertEqual(member.get("k0"), VALUE)
+        response = member.ask("kv/deleterange", ALL)
+        member.ask("kv/compaction", {"revision": response["header"]["revision"], "physical": True})
+        wait_for("puts are taken again", lambda: takes_puts(member))
+        await_reserve(member)
+
+
+def leave_only(member, capacity):
+    take_space(member, leave=shutil.disk_usage(member.directory).total // 4 + capacity)
 
 
 class Tmpfs(SmallDiskCase):
@@ -74,7 +109,7 @@ class Tmpfs(SmallDiskCase):
 
     def test_a_compaction_frees_a_disk_that_the_keys_have_filled(self):
         member = self.started()
-        take_space(member, leave=shutil.disk_usage(member.directory).total // 4 + CAPACITY)
+        leave_only(member, CAPACITY)
         others = os.path.join(member.directory, "others")
         os.rename(others, others + "-for-good")
         count = put_until_refused(member)
@@ -91,6 +126,11 @@ class Tmpfs(SmallDiskCase):
         member.ask("kv/compaction", {"revision": response["header"]["revision"]})
         wait_for("there is room again after a compaction", lambda: takes_puts(member))
         wait_for("what was deleted leaves the disk", lambda: member.bytes_of(".") < 33 * MEGABYTE)
+
+    def test_deleting_and_compacting_bring_the_puts_back(self):
+        member = self.started()
+        leave_only(member, 20 * MEGABYTE)
+        check_that_deleting_brings_puts_back(self, member)
 
     def with_kept_free_pages(self):
         """After three cycles of a steady load, table.db keeps 20 MB for the next one."""
@@ -140,22 +180,35 @@ class Xfs(Tmpfs):
 
 
 class UserQuota(SmallDiskCase):
-    def test_the_server_outlasts_a_used_up_quota_and_restarts(self):
-        member, = form([self.on_disk("a", 100, f"--wal-segment-bytes={4 * MEGABYTE}")])
+    def started(self, megabytes, *flags):
+        member, = form([self.on_disk("a", megabytes, *flags)])
         member.environment = preloading(
             build_library(Path(__file__).with_name("disk_quota.c"), self.directory))
         member.start().put("k0", VALUE)
         await_reserve(member)
+        return member
+
+    def test_deleting_and_compacting_bring_the_puts_back(self):
+        member = self.started(64, f"--wal-segment-bytes={4 * MEGABYTE}")
+        check_that_deleting_brings_puts_back(self, member)
+        self.assertIn("disk quota seems to be used up", member.log())
+
+    def test_the_server_outlasts_a_used_up_quota_and_restarts(self):
+        member = self.started(100, f"--wal-segment-bytes={4 * MEGABYTE}")
+        member.put("k1", VALUE)
         member.stop()
         fill(member)
         self.assertEqual(member.start().get("k0"), VALUE)
         fill(member)
-        member.put("k1", VALUE)
+        self.assertRaisesRegex(Wrong, "no space on the disk", member.put, "k2", "v")
+        wait_for("status reports the disk", lambda: findings_at(member) == {("failing", "disk")})
+        self.assertRegex(run_ctl(endpoints(member), "status").stdout, r"(?s)is full.*disk\s+quota")
         member.ask("kv/deleterange", {"key": b64("k0")})
         member.await_line("no disk space for the backend")
         self.assertEqual([member.get("k0"), member.get("k1")], [None, VALUE])
         give_space_back(member)
         member.await_line("the backend is writable again")
+        wait_for("puts are taken again", lambda: takes_puts(member))
 
 
 class UnknownSize(SmallDiskCase):

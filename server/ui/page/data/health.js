@@ -90,13 +90,14 @@ function* ofDisks({members}) {
   for (const {name, isDiskFull, isDiskStalled, hasReadErrors, isCorrupt} of members) {
     if (isDiskFull) {
       yield (areAllFull ? bad : warning)(`The disk of ${name} is full`,
-        'It refuses puts. Enlarge the disk, or delete other files there.');
+        'It refuses puts. Enlarge the disk or the disk quota, or delete other files there.');
     } else if (isDiskStalled) {
       yield (areHalfStalled ? bad : warning)(`The WAL of ${name} has stalled`,
         'Check its disk, and what else uses it.');
     }
     if (hasReadErrors && !isCorrupt) {
-      yield warning(`${name} cannot read its disk`, 'Look for I/O errors in the kernel log.');
+      yield warning(`${name} cannot read its disk`,
+        'Look for I/O errors in the kernel log. If they stay, replace the member.');
     }
   }
 }

@@ -1,7 +1,7 @@
 // Sweeps compaction by size over disks of real sizes, and checks two promises of docs/limits.md:
 //
 //   1. No disk cuts a history that is below the floor.
-//   2. The store's own history never causes a refused put on a disk that has room for the live
+//   2. The store's own history never causes a refused put on a disk that has space for the live
 //      data, its repack, the WAL, the reserve and twice the floor.
 //
 // The rule is the real one. The store is only numbers, and the model around it measures the disk
@@ -66,7 +66,7 @@ class Machine {
       write(limit);
       compact(std::max(std::exchange(earlier_limit_, limit), limit));
     }
-    return has_room() && has_cut_;
+    return has_space() && has_cut_;
   }
 
  private:
@@ -79,7 +79,7 @@ class Machine {
     if (!is_so) throw std::runtime_error{what + (" (" + s_.text() + ")")};
   }
 
-  [[nodiscard]] bool has_room() const {
+  [[nodiscard]] bool has_space() const {
     return s_.left_bytes >= 2 * s_.live_bytes + s_.reserve() + 2 * s_.floor(0);
   }
 
@@ -106,7 +106,7 @@ class Machine {
     if (is_waiting_) {
       const bool waits = use(limit).can_make_disk_space(is_history_spent_);
       waited_steps_ = waits ? waited_steps_ + 1 : 0;
-      require(waits || !has_room(), "the store's own history has caused a refused put");
+      require(waits || !has_space(), "the store's own history has caused a refused put");
       require(waited_steps_ <= 6, "a put waits for nothing");
       return;
     }
@@ -166,7 +166,7 @@ class Machine {
   std::optional<Revision> compact_at_;
   std::int64_t steps_left_ = 0;  // of that compaction
   bool is_waiting_ = false;      // a put
-  int waited_steps_ = 0;  // since a compaction has last freed space
+  int waited_steps_ = 0;         // since a compaction has last freed space
   bool is_history_spent_ = false;
   bool has_cut_ = false;
 };
@@ -204,7 +204,7 @@ void sweep(std::uint64_t seed, bool traces) {
       }
     }
   }
-  std::printf("the disk needed compactions in %d situations with room\n", count);
+  std::printf("the disk needed compactions in %d situations that promise 2 covers\n", count);
   if (count == 0) throw std::runtime_error{"no situation has tested promise 2"};
 }
 

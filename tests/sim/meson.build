@@ -160,7 +160,9 @@ test(
 
 test(
   'sim_disk',
-  executable('disk_sim_test', 'disk_sweep_main.cc', cpp_args : warm_args, dependencies : replica_dep),
+  executable(
+    'disk_sim_test', 'disk_sweep_main.cc', cpp_args : warm_args, dependencies : replica_dep,
+  ),
   suite : 'quick',
   timeout : 120,
 )

@@ -239,31 +239,22 @@ void WriterThread::defragment(replica::MaintenancePort::HasTime has_time,
   if (defragment_callers_.size() >= kDefragmentCallersMax) {
     return executor_.post([done = std::move(done)]() mutable { done(too_many_requests()); });
   }
-  defragment_callers_.push_back(
-      {std::move(has_time), std::move(done), defragment_begun_.has_value()});
-  if (!defragment_begun_) continue_defragment();
+  defragment_callers_.add(std::move(has_time), std::move(done));
+  if (!defragment_begun_) continue_defragment(false);
 }
 
-// A caller that comes during the required stage waits for the next one: it may have freed more
-// pages since. That stage interrupts the optional repack, which all callers then share.
-void WriterThread::continue_defragment() {
+// `has_met_run`: the new callers, if any, came during the defragmentation for other callers.
+void WriterThread::continue_defragment(bool has_met_run) {
   if (!defragment_begun_) defragment_begun_ = Clock::now();
-  bool has_new_caller = false;
-  bool has_time = false;
-  for (DefragmentCaller& caller : defragment_callers_) {
-    has_time = has_time || caller.has_time();
-    if (caller.stage != Stage::none) continue;
-    caller.stage = Stage::required;
-    has_new_caller = true;
-  }
-  if (!has_new_caller) {
+  if (!defragment_callers_.advance(Stage::none, Stage::required)) {
+    const bool has_time = defragment_callers_.has_time();
     // The last callers get their response once the copy is removed.
     thread_.post([this, has_time] { optional_repack_step(has_time); });
-    if (has_time) respond_to_callers_without_time();
+    if (has_time) defragment_callers_.respond_to_those_without_time();
     return;
   }
   log_.info("starting defragment");
-  post([this, has_met_run = defragment_callers_.back().has_met_run] {
+  post([this, has_met_run] {
     stage_ = Stage::required;
     retry([&] {
       if (has_met_run) return vacuum_.begin_next_request();
@@ -277,10 +268,8 @@ void WriterThread::continue_defragment() {
 void WriterThread::finish_stage(const Status& status, bool has_optional_repack) {
   ENSURE(defragment_begun_.has_value());
   if (has_optional_repack) {
-    for (DefragmentCaller& caller : defragment_callers_) {
-      if (caller.stage == Stage::required) caller.stage = Stage::optional;
-    }
-    return continue_defragment();
+    defragment_callers_.advance(Stage::required, Stage::optional);
+    return continue_defragment(true);
   }
   if (status) {
     const auto took = Clock::now() - *defragment_begun_;
@@ -289,29 +278,10 @@ void WriterThread::finish_stage(const Status& status, bool has_optional_repack) 
   } else {
     log_.warn("failed to defragment", {{"error", status.error().message}});
   }
-  respond_to_callers([](const DefragmentCaller& caller) { return caller.stage == Stage::required; },
-                     status);
-  respond_to_callers([](const DefragmentCaller& caller) { return caller.stage != Stage::none; },
-                     {});
+  defragment_callers_.respond(Stage::required, status);
+  defragment_callers_.respond(Stage::optional, {});
   defragment_begun_.reset();
-  if (is_defragmenting()) continue_defragment();
-}
-
-void WriterThread::respond_to_callers(FunctionRef<bool(const DefragmentCaller&)> is_served,
-                                      const Status& status) {
-  std::vector<DefragmentCaller> served;
-  for (DefragmentCaller& caller : std::exchange(defragment_callers_, {})) {
-    (is_served(caller) ? served : defragment_callers_).push_back(std::move(caller));
-  }
-  for (DefragmentCaller& caller : served) caller.done(status);
-}
-
-void WriterThread::respond_to_callers_without_time() {
-  respond_to_callers(
-      [](const DefragmentCaller& caller) {
-        return caller.stage == Stage::optional && !caller.has_time();
-      },
-      {});
+  if (is_defragmenting()) continue_defragment(true);
 }
 
 void WriterThread::on_corruption(CorruptionCallback callback) {
@@ -320,7 +290,7 @@ void WriterThread::on_corruption(CorruptionCallback callback) {
 }
 
 void WriterThread::tick() {
-  respond_to_callers_without_time();  // also if the writer is held up
+  defragment_callers_.respond_to_those_without_time();  // also if the writer is held up
   if (deferred_bytes_) {
     post_queue();
   } else if (prompt_commits_ < kPromptCommitsMax) {
@@ -635,7 +605,7 @@ void WriterThread::post_vacuum_step() {
   if (std::exchange(vacuum_state_, VacuumState::stepping) == VacuumState::stepping) return;
   executor_.post([this] {
     thread_.post([this] { vacuum_step(); });
-    respond_to_callers_without_time();
+    defragment_callers_.respond_to_those_without_time();
   });
 }
 

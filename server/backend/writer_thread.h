@@ -16,6 +16,7 @@
 #include "common/log/log.h"
 #include "common/sys/worker_thread.h"
 #include "server/backend/backend_file.h"
+#include "server/backend/queues/defragment_callers.h"
 #include "server/backend/start_reserve.h"
 #include "server/backend/vacuum.h"
 #include "server/backend/vacuum_policy.h"
@@ -58,7 +59,7 @@ class WriterThread {
   // See MaintenancePort.
   void defragment(replica::MaintenancePort::HasTime has_time, Callback<void(Status)> done);
   [[nodiscard]] const std::string& repack_obstacle() const { return repack_obstacle_; }
-  [[nodiscard]] bool is_defragmenting() const { return !defragment_callers_.empty(); }
+  [[nodiscard]] bool is_defragmenting() const { return defragment_callers_.size() > 0; }
   void tick();  // call about once a second
 
   // See Backend.
@@ -77,21 +78,11 @@ class WriterThread {
   };
   struct Deletion;
   enum class VacuumState : std::uint8_t { off, stepping, waiting };
-  // The part of a requested defragmentation that a caller waits for, or that the writer is in.
-  enum class Stage : std::uint8_t { none, required, optional };
-  struct DefragmentCaller {
-    replica::MaintenancePort::HasTime has_time;
-    Callback<void(Status)> done;
-    bool has_met_run = false;  // it came during another caller's defragmentation
-    Stage stage = Stage::none;
-  };
+  using Stage = DefragmentStage;
 
   void post_queue();
-  void continue_defragment();
+  void continue_defragment(bool has_met_run);
   void finish_stage(const Status& status, bool has_optional_repack);
-  void respond_to_callers(FunctionRef<bool(const DefragmentCaller&)> is_served,
-                          const Status& status);
-  void respond_to_callers_without_time();
 
   // ---- The writer's side
   [[nodiscard]] BackendWriter& writer() { return file_.writer(); }
@@ -158,7 +149,7 @@ class WriterThread {
   DurationCallback on_commit_;
   std::function<void()> on_hidden_limit_;
   DurationCallback on_defragmented_;
-  std::vector<DefragmentCaller> defragment_callers_;
+  DefragmentCallers defragment_callers_;
   // Set while the writer works for those callers. It reports back through finish_stage().
   std::optional<std::chrono::steady_clock::time_point> defragment_begun_;
   std::string repack_obstacle_;

@@ -82,7 +82,13 @@ DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
   if (wal_.is_out_of_space() || (expects_reserve_ && !has_reserve)) {
     space.is_limit_hidden = space.for_puts >= kDiskSpaceMin;
     space.for_wal = space.for_puts = 0;
-    if (space.is_limit_hidden) cautious_until_ = runtime_.clock.now() + kCautionTime;
+    if (!space.is_limit_hidden) return space;
+    cautious_until_ = runtime_.clock.now() + kCautionTime;
+    space.backend_bytes.reset();
+    if (has_reserve) return space;  // the WAL's own disk is full
+    // The backend cannot grow, so its history must yield as on any full disk.
+    space.backend_bytes = static_cast<std::int64_t>(returning_bytes);
+    space.backend_limit = size.used_bytes + *space.backend_bytes;
   } else if (runtime_.clock.now() < cautious_until_) {
     space.for_wal = std::min(space.for_wal, backend::StartReserve::kSpareBytes);
   }

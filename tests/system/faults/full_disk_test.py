@@ -193,6 +193,11 @@ class UserQuota(SmallDiskCase):
         check_that_deleting_brings_puts_back(self, member)
         self.assertIn("disk quota seems to be used up", member.log())
 
+    def test_a_put_is_refused_if_compaction_by_size_has_no_history_to_drop(self):
+        member = self.started(64, f"--wal-segment-bytes={4 * MEGABYTE}",
+                              "--auto-compaction-mode=size")
+        check_that_deleting_brings_puts_back(self, member)
+
     def test_the_server_outlasts_a_used_up_quota_and_restarts(self):
         member = self.started(100, f"--wal-segment-bytes={4 * MEGABYTE}")
         member.put("k1", VALUE)

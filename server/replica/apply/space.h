@@ -3,6 +3,7 @@
 
 #include <cstdint>
 
+#include "server/mvcc/key_index.h"
 #include "server/replica/apply/command.h"
 #include "server/v2store/tree.h"
 
@@ -12,7 +13,11 @@ namespace quorate::replica {
 // as much as the puts of its larger branch, nested transactions included.
 [[nodiscard]] std::uint64_t space_cost(const Request& request);
 
-// The same for a v2 request. This is an upper bound.
+// An estimate of the tombstones that a request's range deletes would add now, in bytes. Ranges of
+// few keys count as 0.
+[[nodiscard]] std::int64_t tombstone_bytes(const Request& request, const mvcc::KeyIndex& index);
+
+// The cost of a v2 request. This is an upper bound.
 [[nodiscard]] std::uint64_t space_cost(const v2store::Command& request);
 // True if the request changes a node that exists, and does not make it larger. A full store still
 // takes it, so that a client can renew its lock.

@@ -109,6 +109,7 @@ void Proposer::admit(CommandHeader header, Request request, std::string_view wir
   const std::uint64_t cost = space_cost(request);
   Status admitted =
       core_.lifecycle.is_stopped() ? Status{stopped()} : check_anonymous(header.who, request);
+  if (admitted) admitted = quota.check_deletes(request);
   const bool waits = quota.must_wait(cost);
   if (admitted && !waits && !quota.take_disk_space(cost)) admitted = no_disk_space();
   if (admitted && !waits && !quota.has_space_for(cost)) {

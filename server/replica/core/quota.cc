@@ -42,6 +42,25 @@ void Quota::set_disk_space(std::uint64_t bytes, std::optional<std::int64_t> back
   for (auto& [command, done] : take_waiting(is_refused)) done(command, no_disk_space());
 }
 
+void Quota::set_history_spent(bool is_so) {
+  is_history_spent_ = is_so;
+  if (is_so && is_awaited()) wants_disk_measured_ = true;
+}
+
+// The backend writes a delete's tombstones in one transaction, which needs their size twice and a
+// margin. If they did not fit, no later compaction could ever reach the backend.
+Status Quota::check_deletes(const Request& request) const {
+  constexpr std::int64_t kSmallBytes = 200'000;  // member/reserve has space for these
+  const std::int64_t bytes = tombstone_bytes(request, core_.state.store().index());
+  if (bytes <= kSmallBytes) return {};
+  const std::int64_t taken =
+      flusher_.size().used_bytes + static_cast<std::int64_t>(core_.state.store().unflushed_bytes());
+  if (bytes / 2 * 5 <= disk_capacity_ - taken) return {};
+  return Error{Code::resource_exhausted,
+               "etcdserver: no space on the disk of the data directory for so large a delete: "
+               "delete fewer keys at a time, and compact after each delete"};
+}
+
 bool Quota::exceeds_disk(std::int64_t cost) const {
   return std::cmp_less(measured_disk_space_ / kCopiesOnDisk, cost);
 }
@@ -99,7 +118,8 @@ Result<Quota::Admitted> Quota::admit(const v2store::Command& request) {
       core_.config.compacts_by_size ? std::max(v3_bytes(), nodes) : charged_bytes();
   const bool fits_quota = is_below_quota(bytes, cost);
   if ((fits_quota && take_disk_space(cost)) || !grows()) return Admitted::at_once;
-  const bool may_wait = core_.config.compacts_by_size && is_below_quota(nodes, cost);
+  const bool may_wait = core_.config.compacts_by_size && is_below_quota(nodes, cost) &&
+                        !exceeds_disk(static_cast<std::int64_t>(cost));
   if (may_wait && must_wait(cost)) return Admitted::after_waiting;
   return disk_space_ / kCopiesOnDisk < cost ? no_disk_space() : no_space();
 }

@@ -56,14 +56,14 @@ class Quota {
   [[nodiscard]] bool is_mostly_live() const { return is_mostly_live_; }
   void set_mostly_live(bool is_so) { is_mostly_live_ = is_so; }
   // The last SizeDecision::is_history_spent, while the disk is nearly full.
-  void set_history_spent(bool is_so) { is_history_spent_ = is_so; }
+  void set_history_spent(bool is_so);
 
   // ---- The disk
 
   // True if a write waits that the last measurement would refuse. Measure the disk at once then.
   [[nodiscard]] bool wants_disk_measured() const { return wants_disk_measured_; }
   void begin_disk_measurement();
-  // Ends that measurement, with the space for puts. Deletes and compactions need none.
+  // Ends that measurement, with the space for puts. Deletes and compactions may use the reserve.
   // `backend_bytes` is what the backend could grow by after a vacuum, and may be negative. It is
   // missing if a smaller backend would not give puts more space.
   void set_disk_space(std::uint64_t bytes, std::optional<std::int64_t> backend_bytes = {});
@@ -72,6 +72,10 @@ class Quota {
     disk_limit_ = bytes;
     file_system_bytes_ = file_system_bytes;
   }
+  // Sets the size that the backend could reach if it took the reserve too.
+  void set_disk_capacity(std::int64_t bytes) { disk_capacity_ = bytes; }
+  // Fails for a large delete whose tombstones the disk cannot take.
+  [[nodiscard]] Status check_deletes(const Request& request) const;
   [[nodiscard]] bool is_disk_full() const { return measured_disk_space_ == 0; }
   // Reserves disk space for a request. If there is too little, reserves nothing and returns false.
   [[nodiscard]] bool take_disk_space(std::uint64_t cost);
@@ -105,6 +109,7 @@ class Quota {
   std::uint64_t disk_space_ = std::numeric_limits<std::uint64_t>::max();
   std::uint64_t measured_disk_space_ = disk_space_;  // before any reservation
   std::int64_t disk_limit_ = LimitUse::kUnlimited;
+  std::int64_t disk_capacity_ = LimitUse::kUnlimited;
   std::int64_t file_system_bytes_ = 0;
 };
 

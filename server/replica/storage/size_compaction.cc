@@ -150,7 +150,7 @@ SizeDecision decide_by_size(const StoreUse& use, const MeasuredHistory& history)
       decision.limit = limit;
     }
   }
-  decision.is_history_spent = use.disk.free_bytes() < 0 && !decision.compact_at;
+  decision.is_history_spent = use.is_pressing(Limit::disk) && !decision.compact_at;
   return decision;
 }
 

@@ -47,8 +47,9 @@ struct DiskMonitor::Space {
   std::uint64_t for_puts = kUnknownFreeBytes;
   // The size that the backend can reach on its own disk. No compaction helps a separate WAL disk.
   std::int64_t backend_limit = replica::LimitUse::kUnlimited;
-  std::int64_t file_system_bytes = 0;         // of that disk
-  std::optional<std::int64_t> backend_bytes;  // see Quota::set_disk_space()
+  std::int64_t file_system_bytes = 0;                             // of that disk
+  std::int64_t backend_capacity = replica::LimitUse::kUnlimited;  // with the reserve
+  std::optional<std::int64_t> backend_bytes;                      // see Quota::set_disk_space()
   bool is_limit_hidden = false;  // writes have failed although the disk reports free space
 };
 
@@ -74,10 +75,13 @@ DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
     space.backend_bytes = static_cast<std::int64_t>(free + returning_bytes) -
                           static_cast<std::int64_t>(disk->kept_bytes);
     space.backend_limit = size.used_bytes + *space.backend_bytes;
+    space.backend_capacity = space.backend_limit + static_cast<std::int64_t>(disk->kept_bytes);
     space.file_system_bytes = static_cast<std::int64_t>(
         std::min<std::uint64_t>(disk->total_bytes, replica::LimitUse::kUnlimited));
   }
-  const bool has_reserve = backend::StartReserve::is_whole(place.backend);
+  // Somebody may have deleted the file, on a disk that has space.
+  if (had_reserve_) backend::StartReserve::keep(place.backend);
+  const bool has_reserve = had_reserve_ = backend::StartReserve::is_whole(place.backend);
   expects_reserve_ = expects_reserve_ || has_reserve;
   if (wal_.is_out_of_space() || (expects_reserve_ && !has_reserve)) {
     space.is_limit_hidden = space.for_puts >= kDiskSpaceMin;
@@ -88,7 +92,7 @@ DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
     if (has_reserve) return space;  // the WAL's own disk is full
     // The backend cannot grow, so its history must yield as on any full disk.
     space.backend_bytes = static_cast<std::int64_t>(returning_bytes);
-    space.backend_limit = size.used_bytes + *space.backend_bytes;
+    space.backend_capacity = space.backend_limit = size.used_bytes + *space.backend_bytes;
   } else if (runtime_.clock.now() < cautious_until_) {
     space.for_wal = std::min(space.for_wal, backend::StartReserve::kSpareBytes);
   }
@@ -102,6 +106,7 @@ DiskMonitor::DiskMonitor(Runtime& runtime, WalPort& wal, replica::Replica& repli
   const Space space = measure(replica_.backend_size());
   wal_.set_free_bytes(space.for_wal);
   replica_.quota().set_disk_space(space.for_puts);
+  replica_.quota().set_disk_capacity(space.backend_capacity);
   last_backend_limit_ = space.backend_limit;
   replica_.quota().set_disk_limit(replica::LimitUse::kUnlimited, space.file_system_bytes);
 }
@@ -126,6 +131,7 @@ void DiskMonitor::end_turn() {
           is_measuring_ = false;
           replica_.quota().set_disk_space(space.for_puts < kDiskSpaceMin ? 0 : space.for_puts,
                                           space.backend_bytes);
+          replica_.quota().set_disk_capacity(space.backend_capacity);
           if (!is_tick) return;
           note_move(has_moved);
           measured(space);

@@ -40,6 +40,7 @@ class DiskMonitor {
   std::int64_t last_copy_bytes_ = 0;  // belongs to measure()
   bool expects_reserve_ = false;      // likewise; some file systems cannot have one
   Clock::Steady cautious_until_;      // likewise
+  bool had_reserve_ = false;          // likewise
   bool is_full_ = false;
   bool is_measuring_ = false;
   bool is_tick_due_ = false;

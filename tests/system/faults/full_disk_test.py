@@ -171,6 +171,27 @@ class Tmpfs(SmallDiskCase):
         self.assertEqual(member.start().get("k0"), VALUE)
 
 
+class ManyKeys(SmallDiskCase):
+    """The keys have no values, so their tombstones take as much space as they do."""
+    file_system = "ext4"
+
+    def test_a_delete_that_cannot_fit_is_refused_and_its_parts_bring_the_puts_back(self):
+        member = form([self.on_disk("a", 60, f"--wal-segment-bytes={4 * MEGABYTE}")])[0].start()
+        await_reserve(member)
+        with self.assertRaisesRegex(Wrong, "no space on the disk"):
+            for folder in itertools.count():
+                member.ask("kv/txn", {"success": [
+                    {"request_put": {"key": b64(f"k{folder:04}/{number:0500}")}}
+                    for number in range(128)]})
+        self.assertRaisesRegex(Wrong, "delete fewer keys at a time", member.ask, "kv/deleterange",
+                               ALL)
+        for first in range(0, folder, 20):
+            part = {"key": b64(f"k{first:04}"), "range_end": b64(f"k{first + 20:04}")}
+            revision = member.ask("kv/deleterange", part)["header"]["revision"]
+            member.ask("kv/compaction", {"revision": revision, "physical": True})
+        wait_for("puts are taken again", lambda: takes_puts(member))
+
+
 class Ext4(Tmpfs):
     file_system = "ext4"
 

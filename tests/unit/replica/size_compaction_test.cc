@@ -137,6 +137,13 @@ TEST_CASE("on a large disk, history yields from 128 MB on") {
   CHECK(compacts(128));
 }
 
+TEST_CASE("a spent history stays spent while no write waits, so the next refusal is quick") {
+  const HistorySizes sizes = even_history(1, kMegabyte);
+  const StoreUse use{.disk = {100 * kMegabyte, 100 * kMegabyte - 1000},
+                     .file_system_bytes = 130 * kMegabyte};
+  CHECK(decide_by_size(use, {sizes, sizes}).is_history_spent);
+}
+
 TEST_CASE("the tightest limit is the first at which a compaction is due") {
   const auto mb = [](std::int64_t limit, std::int64_t used) {
     return LimitUse{limit * kMegabyte, used * kMegabyte};

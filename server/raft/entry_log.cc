@@ -62,13 +62,15 @@ std::size_t EntryLog::count_known(std::span<const Entry> entries) const {
   return known;
 }
 
+// Terms never decrease along a log, so the entries that are not newer than `term` are a prefix.
 EntryLog::Place EntryLog::last_possible_match(Index index, Term term) const {
-  for (; index > Index{0}; index = index.prev()) {
-    const std::optional<Term> here = term_of(index);
-    if (!here) return {index, Term{0}};
-    if (*here <= term) return {index, *here};
-  }
-  return {};
+  if (index < start_index_ || index > last_index()) return {index, Term{}};
+  if (start_term_ > term) return {start_index_ == Index{} ? Index{} : start_index_.prev(), Term{}};
+  const auto newer = std::ranges::upper_bound(entries_, term, {}, &Entry::term);
+  const Index last_older{start_index_.value() +
+                         static_cast<std::uint64_t>(newer - entries_.begin())};
+  const Index found = std::min(index, last_older);
+  return {found, term_of(found).value()};
 }
 
 std::vector<Entry> EntryLog::slice(Index first, Index last, std::size_t bytes_max) const {

@@ -14,6 +14,11 @@
 // The on_*() functions only record facts. At the end of the step, due() decides from these facts
 // what the follower gets. A probe is repeated only after a prompt, which comes with the heartbeats,
 // so no disagreement with a follower can become a busy loop.
+//
+//   here           in the thesis (figure 3.1)
+//   the match      matchIndex
+//   the position   nextIndex - 1, which is the prevLogIndex of the next AppendEntries
+//   a prompt       a reason to retry AppendEntries; the thesis retries after a timeout
 #pragma once
 
 #include <cstddef>

@@ -4,6 +4,8 @@
 
 #include <doctest/doctest.h>
 
+#include "tests/unit/raft/members.h"
+
 using namespace quorate;
 using namespace quorate::raft;
 
@@ -101,18 +103,28 @@ TEST_CASE("a log restarts after a snapshot") {
   CHECK(log.last_index() == Index{10});
 }
 
-TEST_CASE("the search for a match stays at or below the given index and term") {
-  const EntryLog log = log_of({1, 3, 3, 3, 5, 5});
-  const auto place = [&](std::uint64_t index, std::uint64_t term) {
-    const EntryLog::Place found = log.last_possible_match(Index{index}, Term{term});
-    return std::pair{found.index.value(), found.term.value()};
-  };
-  CHECK(place(6, 5) == std::pair{std::uint64_t{6}, std::uint64_t{5}});
-  CHECK(place(6, 4) == std::pair{std::uint64_t{4}, std::uint64_t{3}});
-  CHECK(place(6, 2) == std::pair{std::uint64_t{1}, std::uint64_t{1}});
-  CHECK(place(6, 0) == std::pair{std::uint64_t{0}, std::uint64_t{0}});
-  // Index 9 is beyond the log, so a match there cannot be ruled out.
-  CHECK(place(9, 1) == std::pair{std::uint64_t{9}, std::uint64_t{0}});
+// Two logs that agree at an index agree at all earlier ones, and their terms never decrease.
+TEST_CASE("the search for a match finds the last index that another log may share") {
+  for (const auto& terms : testing::all_logs(5, 3)) {
+    for (std::uint64_t start = 0; start <= terms.size(); ++start) {
+      EntryLog log{Index{}, Term{}, testing::entries_after(0, terms)};
+      log.compact_to(Index{start});
+      for (std::uint64_t index = 0; index <= terms.size() + 1; ++index) {
+        for (std::uint64_t term = 0; term <= 4; ++term) {
+          const auto is_ruled_out = [&](std::uint64_t each) {
+            return log.term_of(Index{each}).value_or(Term{}) > Term{term};
+          };
+          const EntryLog::Place found = log.last_possible_match(Index{index}, Term{term});
+          REQUIRE(found.index <= Index{index});
+          REQUIRE_FALSE(is_ruled_out(found.index.value()));
+          REQUIRE(found.term == log.term_of(found.index).value_or(Term{}));
+          for (std::uint64_t later = found.index.value() + 1; later <= index; ++later) {
+            REQUIRE(is_ruled_out(later));
+          }
+        }
+      }
+    }
+  }
 }
 
 TEST_CASE("a match cannot be ruled out below the compacted index") {

@@ -1,8 +1,8 @@
 // Elects a successor in one round when a majority has lost the leader.
 //
 // A follower has lost the leader when it has evidence of its own: the leader's process has ended
-// (PeerGone), or the leader has been silent for an election timeout. The follower then opens a
-// round, and asks for pre-votes with Cause::failover. It keeps its term, its role and
+// (PeerGone), the leader was removed, or it has been silent for an election timeout. The follower
+// then opens a round, and asks for pre-votes with Cause::failover. It keeps its term, its role and
 // its leader, so false evidence changes nothing, and the leader's next message ends the round.
 //
 // Only a member that has lost the leader too responds. The members have ranks: the newer log ranks
@@ -41,6 +41,7 @@ class Failover {
   void on_grant(const Core& core, MemberId voter);
 
   [[nodiscard]] bool is_round_open() const { return round_.has_value(); }
+  [[nodiscard]] bool has_yielded(const Core& core) const { return !core.has_passed(yield_); }
   // True if this member should stand for election now.
   [[nodiscard]] bool is_won(const Core& core) const;
 

@@ -16,11 +16,13 @@ Follower::Follower(Core& core) : timeout_ticks_{core.draw_election_timeout()} {
 void Follower::wait_anew(const Core& core) {
   timeout_ = core.after(timeout_ticks_);
   silence_ = core.after(core.config.election_ticks);
+  has_noticed_silence_ = false;
   failover_.reset();
 }
 
 bool Follower::tick(Core& core) {
-  if (core.config.has_failover && core.now == silence_) {
+  if (core.config.has_failover && core.has_passed(silence_) &&
+      !std::exchange(has_noticed_silence_, true)) {
     Failover& failover = lose_leader();
     if (leader_ != MemberId{}) failover.on_silence(core);
   } else if (failover_) {
@@ -37,6 +39,13 @@ bool Follower::tick(Core& core) {
 void Follower::on_peer_gone(Core& core, MemberId peer) {
   if (!core.config.has_failover || leader_ == MemberId{}) return;
   if (peer == leader_ || failover_) lose_leader().on_peer_gone(core, peer);
+}
+
+// The transport drops a removed member's messages, and so also its order to stand for election.
+void Follower::on_member_removed(Core& core, MemberId member) {
+  if (!core.config.has_failover || member != leader_) return;
+  removed_leader_ = member;
+  on_peer_gone(core, member);
 }
 
 Failover& Follower::lose_leader() {
@@ -83,6 +92,8 @@ std::optional<Cause> Follower::mandate(const Core& core) const {
 // ---- Following a leader
 
 void Follower::on_leader_message(Core& core, const Message& message) {
+  // Under writes, appends are still on their way to this member. Each would end the failover.
+  if (message.from == removed_leader_ && message.from == leader_) return;
   if (message.from != leader_ || failover_) {
     // A term has only one leader. But voters that were rolled back may elect a second one, and a
     // learner holds no election in which it would forget the first.

@@ -8,7 +8,12 @@
 //        |                    and polls for pre-votes -------------> Candidate
 //        +-- a message from a leader, in any state      a majority
 //
-// A follower that polls reports Role::pre_candidate.
+// A follower also loses its leader when it applies that leader's removal.
+//
+//   here           in the thesis
+//   to poll        the Pre-Vote phase (§9.6); such a follower reports Role::pre_candidate
+//   a mandate      a majority of pre-votes, with which a server becomes a candidate (§9.6)
+//   to be loyal    to have heard from a leader within the minimum election timeout (§4.2.3)
 #pragma once
 
 #include <cstdint>
@@ -31,6 +36,7 @@ class Follower {
   void on_leader_message(Core& core, const Message& message);
   void on_read_index_response(Core& core, const Message& response);
   void on_peer_gone(Core& core, MemberId peer);
+  void on_member_removed(Core& core, MemberId member);
 
   // True if this member still counts on its leader, and so ignores such a candidate.
   [[nodiscard]] bool is_loyal(const Core& core, Cause cause) const;
@@ -46,6 +52,10 @@ class Follower {
 
   [[nodiscard]] MemberId leader() const { return leader_; }  // nobody while unknown
   [[nodiscard]] bool has_lost_leader() const { return failover_.has_value(); }
+  // True if this member has just promised its vote in a failover. To stand would split the vote.
+  [[nodiscard]] bool has_yielded(const Core& core) const {
+    return failover_ && failover_->has_yielded(core);
+  }
   [[nodiscard]] bool is_polling() const { return poll_.has_value(); }
 
  private:
@@ -68,7 +78,9 @@ class Follower {
   MemberId leader_;
   std::uint32_t timeout_ticks_;
   Deadline timeout_;  // the random election timeout
-  Deadline silence_;  // the shortest one; only PeerGone makes a member give up earlier
+  Deadline silence_;  // the shortest one; only a leader that is gone is given up earlier
+  bool has_noticed_silence_ = false;  // in the first tick since then in which it may campaign
+  MemberId removed_leader_;
   std::optional<Failover> failover_;
   std::optional<Ballot> poll_;
   std::optional<Refused> refused_;

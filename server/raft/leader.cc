@@ -171,8 +171,9 @@ void Leader::draw_consequences(Core& core) {
 
   for (Peer& peer : peers_) peer.replication.send_due(core, peer.is_active);
 
-  // The successor has the whole log, so it can win (thesis §3.10).
-  if (transfer_ && !transfer_->is_ordered &&
+  // The successor has the whole log, so it can win (thesis §3.10). The order goes with each
+  // heartbeat, because the successor may be restarting, or have a conf change to apply.
+  if (transfer_ && (is_time || !transfer_->is_ordered) &&
       find(successor())->replication.match() == core.log.last_index()) {
     transfer_->is_ordered = true;
     core.send({.type = MessageType::timeout_now, .to = successor(), .term = core.term});

@@ -199,7 +199,11 @@ void Node::State::on(const Applied& event) {
 }
 
 void Node::State::on(const ConfApplied& event) {
-  if (core.on_conf_applied(event) && as<Leader>()) as<Leader>()->on_conf_changed(core);
+  if (!core.on_conf_applied(event)) return;
+  if (auto* const leader = as<Leader>()) return leader->on_conf_changed(core);
+  if (as<Follower>() && event.change.type == ConfChangeType::remove) {
+    as<Follower>()->on_member_removed(core, event.change.member);
+  }
 }
 
 void Node::State::on(const Compacted& event) {
@@ -259,7 +263,9 @@ void Node::State::on(const Received& event) {
       return;
     case MessageType::timeout_now:
       // The leader itself asks for this election, so it needs no pre-votes.
-      if (reach(message.term) && as<Follower>()) stand(Cause::transfer);
+      if (reach(message.term) && as<Follower>() && !as<Follower>()->has_yielded(core)) {
+        stand(Cause::transfer);
+      }
       return;
   }
 }

@@ -60,9 +60,11 @@ class Fingerprint : public sim::explorer::BasicHash<Fingerprint> {
   }
 
   void take(const Follower& follower) {
-    const auto& [leader, timeout_ticks, timeout, silence, failover, poll, refused, gate] = follower;
+    const auto& [leader, timeout_ticks, timeout, silence, has_noticed_silence, removed_leader,
+                 failover, poll, refused, gate] = follower;
     const auto& [is_open, waiting] = gate;
-    add(leader, timeout_ticks, timeout, silence, failover, poll, refused, is_open, waiting);
+    add(leader, timeout_ticks, timeout, silence, has_noticed_silence, removed_leader, failover,
+        poll, refused, is_open, waiting);
   }
   void take(const Follower::Refused& refused) {
     const auto& [previous, leader_commit] = refused;

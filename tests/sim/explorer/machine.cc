@@ -30,9 +30,9 @@ raft::Event proposal_to(raft::ConfChangeType type, MemberId member) {
 
 std::string_view to_text(Input::Kind kind) {
   constexpr std::array kNames{
-      "receive",       "tick",          "write",    "apply",   "fetch", "restart", "power_cut",
-      "timeout",       "propose",       "read",     "compact", "trim",  "gone",    "unreachable",
-      "snapshot_sent", "snapshot_lost", "transfer", "add",     "remove"};
+      "receive",     "tick",          "hesitant_tick", "write",    "apply",   "fetch", "restart",
+      "power_cut",   "timeout",       "propose",       "read",     "compact", "trim",  "gone",
+      "unreachable", "snapshot_sent", "snapshot_lost", "transfer", "add",     "remove"};
   return kNames.at(static_cast<std::size_t>(kind));
 }
 
@@ -79,7 +79,12 @@ Machine Machine::after(const Input& input, Output& output) const {
     static_cast<void>(next.invariants.broken(next.node));
   }
   claim(!actions.conflict, "a member's log never contradicts its leader");
-  if (std::holds_alternative<raft::ConfApplied>(event)) next.backend.conf = next.node.conf_state();
+  if (const auto* const applied = std::get_if<raft::ConfApplied>(&event)) {
+    next.backend.conf = next.node.conf_state();
+    if (applied->change.type == raft::ConfChangeType::remove) {
+      next.backend.removed |= 1U << applied->change.member.value();
+    }
+  }
   if (actions.persist) {
     if (actions.persist->snapshot) next.to_apply.clear();
     next.writes.push_back(std::move(*actions.persist));
@@ -102,6 +107,8 @@ raft::Event Machine::event_for(const Input& input) {
       return apply_waiting();
     case fetch:
       return complete_fetch();
+    case hesitant_tick:
+      return raft::Tick{.may_campaign = false};
     case timeout:
       return raft::Campaign{};
     case propose:
@@ -172,8 +179,8 @@ raft::Event Machine::complete_fetch() {
 std::uint64_t Machine::fingerprint() const {
   return Hash{}
       .add(config.id, fingerprint_of(node), disk.hard_state, disk.start_index, disk.start_term,
-           disk.entries, backend.applied, backend.conf, flushed.applied, flushed.conf, writes,
-           to_apply, has_snapshot_to_install, fetches)
+           disk.entries, backend.applied, backend.conf, backend.removed, flushed.applied,
+           flushed.conf, flushed.removed, writes, to_apply, has_snapshot_to_install, fetches)
       .value();
 }
 

@@ -17,11 +17,12 @@ struct Input {
   enum class Kind : std::uint8_t {
     receive,
     tick,
-    write,      // the oldest write completes
-    apply,      // the state machine takes what waits for it
-    fetch,      // the oldest Fetch completes
-    restart,    // the writes under way are lost
-    power_cut,  // and the state machine falls back to its last compaction
+    hesitant_tick,  // the member may not campaign in it
+    write,          // the oldest write completes
+    apply,          // the state machine takes what waits for it
+    fetch,          // the oldest Fetch completes
+    restart,        // the writes under way are lost
+    power_cut,      // and the state machine falls back to its last compaction
     timeout,
     propose,
     read,     // `number` tells the reads of a run apart
@@ -49,6 +50,7 @@ struct Input {
 struct Backend {
   Index applied;
   raft::ConfState conf;
+  unsigned removed = 0;  // a set, in which member 1 is bit 1; a snapshot empties it
 };
 
 struct Machine {

@@ -104,6 +104,7 @@ Number Memo::number_of(Machine machine, Number parent, Number input) {
                         .role = node.role(),
                         .voters = set_of(node.conf_state().voters),
                         .learners = set_of(node.conf_state().learners),
+                        .removed = static_cast<Members>(machine.backend.removed),
                         .is_transferring = node.transferring_to() != MemberId{},
                         .has_write = !machine.writes.empty(),
                         .has_apply = !machine.to_apply.empty() || machine.has_snapshot_to_install,

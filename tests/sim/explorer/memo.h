@@ -33,6 +33,7 @@ struct Summary {
   raft::Role role = raft::Role::follower;
   Members voters = 0;
   Members learners = 0;
+  Members removed = 0;
   bool is_transferring : 1 = false;
   bool has_write : 1 = false;
   bool has_apply : 1 = false;

@@ -111,7 +111,8 @@ std::uint64_t World::fingerprint() const {
   return hash;
 }
 
-Schedule::Schedule(std::string_view start, std::ostream* trace) : trace_{trace} {
+Schedule::Schedule(std::string_view start, std::ostream* trace)
+    : has_failover_{config_for(start, {}).has_failover}, trace_{trace} {
   for (unsigned member = 1; member <= kMembers; ++member) {
     first_.machines[member] = memo_.add(first_machine(start, MemberId{member}));
     first_.history = memo_.checked(first_.history, summary(first_, member).view);
@@ -167,9 +168,20 @@ bool Schedule::leave_rest(World& world, Focus& focus) {
   } else if (leader != 0 || (may_lack_quorum(world) && ++world.outage_ticks > 2 * kElectionTicks)) {
     heal(world);
   } else {
-    for (unsigned member = 1; member <= kMembers; ++member) post(world, task_for(member, In::tick));
+    tick_all(world);
   }
   return true;
+}
+
+void Schedule::tick_all(World& world) {
+  Handover& handover = world.handover;
+  if (handover.kind == Handover::Kind::transfer || handover.kind == Handover::Kind::removal) {
+    claim(++handover.ticks < kElectionTicks, "a handover ends before an election timeout");
+  }
+  for (unsigned member = 1; member <= kMembers; ++member) {
+    post(world, task_for(member, has(world.hesitant, member) ? In::hesitant_tick : In::tick));
+  }
+  world.hesitant = 0;
 }
 
 // Returns 0 if the cluster is not stable.
@@ -219,6 +231,7 @@ void Schedule::run(World& world, Focus& focus, Task task) {
   const Memo::Step step = memo_.step(machine, task.input);
   machine = step.machine;
   const Summary& after = memo_.summary(machine);
+  check_handover(world, task.member);
   if (after.view != before.view) world.history = memo_.checked(world.history, after.view);
   const unsigned size_before = world.size;
   for (Number number = step.first_result; number < step.end_result; ++number) {
@@ -242,7 +255,8 @@ void Schedule::run(World& world, Focus& focus, Task task) {
 void Schedule::post(World& world, Task task) {
   const Envelope envelope = memo_.envelope(task.input);
   const bool is_cut = envelope.from != 0 &&
-                      (has(world.isolated, envelope.from) || has(world.isolated, envelope.to));
+                      (has(world.isolated, envelope.from) || has(world.isolated, envelope.to) ||
+                       has(summary(world, envelope.to).removed, envelope.from));
   if (is_cut || !has(awake(world), task.member)) return report_loss(world, task, !is_cut);
   claim(world.size + 1U < world.queue.size(), "messages do not multiply");
   world.queue[world.size++] = task;
@@ -263,6 +277,54 @@ void Schedule::report_loss(World& world, Task task, bool is_noticed) {
 // Loses the messages under way that a new fault cuts off.
 void Schedule::post_again(World& world) {
   for (unsigned left = world.size; left > 0; --left) post(world, take(world, 0));
+}
+
+// ---- Handovers
+
+Handover Schedule::handover_begun_by(const World& world, const Deviation& deviation) const {
+  const unsigned leader = deviation.member;
+  if (has_faults(world) || world.hesitant != 0 || !is_at_rest(world)) return {};
+  if (stable_leader(world) != leader || leader == 0) return {};
+  const Summary& its = summary(world, leader);
+  const Input& input = memo_.input(deviation.input);
+  Handover handover{.leader = deviation.member, .term = static_cast<std::uint8_t>(its.term)};
+  if (input.kind == In::transfer) handover.kind = Handover::Kind::transfer;
+  const int voters = has_failover_ ? std::popcount(its.voters) : 0;
+  if (input.kind == In::remove && input.number == leader && voters >= 2) {
+    handover.kind = Handover::Kind::removal;
+  }
+  if (deviation.kind == Deviation::Kind::isolate && voters >= 3) {
+    handover.kind = Handover::Kind::silence;
+  }
+  return handover.kind == Handover::Kind::none ? Handover{} : handover;
+}
+
+// Nobody repeats a request for votes, so any deviation in the next term may cost a timeout.
+bool Schedule::keeps_handover(const World& world, const Deviation& deviation) const {
+  using enum Deviation::Kind;
+  const Handover& handover = world.handover;
+  for (unsigned member = 1; member <= kMembers; ++member) {
+    if (summary(world, member).term > handover.term) return false;
+  }
+  if (handover.kind == Handover::Kind::silence) return deviation.kind == hesitate;
+  if (deviation.kind >= lose) {
+    return deviation.kind != hold &&
+           memo_.envelope(world.queue[deviation.member].input).from == handover.leader;
+  }
+  const In kind = memo_.input(deviation.input).kind;
+  const bool restarts_follower = kind == In::restart && deviation.member != handover.leader;
+  return kind == In::propose || kind == In::read ||
+         (restarts_follower && handover.kind == Handover::Kind::transfer);
+}
+
+// Call after a step of this member.
+void Schedule::check_handover(World& world, unsigned member) const {
+  const Handover& handover = world.handover;
+  if (handover.kind == Handover::Kind::none || member == handover.leader) return;
+  if (!has(summary(world, handover.leader).voters, member)) return;
+  const raft::Role role = summary(world, member).role;
+  claim(role != raft::Role::pre_candidate, "a handover needs no random election timeout");
+  if (role == raft::Role::leader) world.handover = {};
 }
 
 // ---- Deviations
@@ -301,6 +363,7 @@ void Schedule::list_for_member(const World& world, std::uint8_t member,
   fault_if(world.stopped == 0, Deviation::Kind::stop);
   fault_if(one.has_write && !has(world.slow_disks, member), Deviation::Kind::slow_disk);
   fault_if(one.has_apply && !has(world.slow_applies, member), Deviation::Kind::slow_apply);
+  fault_if(!leads && !has(world.hesitant, member) && is_at_rest(world), Deviation::Kind::hesitate);
   input_if(true, In::restart);
   input_if(one.has_unflushed, In::power_cut);
   input_if(!leads && has(one.voters, member), In::timeout);
@@ -321,6 +384,11 @@ void Schedule::deviate(World& world, Focus& focus, const Deviation& deviation) {
   if (trace_ != nullptr) *trace_ << "-- deviation " << to_text(deviation) << '\n';
   const unsigned member = deviation.member;
   world.needs_proposal = true;
+  if (world.handover.kind == Handover::Kind::none) {
+    world.handover = handover_begun_by(world, deviation);
+  } else if (!keeps_handover(world, deviation)) {
+    world.handover = {};
+  }
   switch (deviation.kind) {
     case Deviation::Kind::input: {
       const Input& input = memo_.input(deviation.input);
@@ -351,6 +419,9 @@ void Schedule::deviate(World& world, Focus& focus, const Deviation& deviation) {
     case Deviation::Kind::slow_apply:
       world.slow_applies |= just(member);
       return;
+    case Deviation::Kind::hesitate:
+      world.hesitant |= just(member);
+      return;
     case Deviation::Kind::heal:
       return heal(world);
     default:
@@ -373,9 +444,9 @@ void Schedule::deviate_message(World& world, Focus& focus, const Deviation& devi
 }
 
 std::string_view Schedule::name_of(const Deviation& deviation) const {
-  constexpr std::array<std::string_view, 11> kNames{
-      "",     "isolate", "stop",  "slow_disk", "slow_apply", "heal",
-      "lose", "bounce",  "delay", "hold",      "duplicate"};
+  constexpr std::array<std::string_view, 12> kNames{"",           "isolate",  "stop", "slow_disk",
+                                                    "slow_apply", "hesitate", "heal", "lose",
+                                                    "bounce",     "delay",    "hold", "duplicate"};
   if (deviation.kind != Deviation::Kind::input) {
     return kNames.at(static_cast<std::size_t>(deviation.kind));
   }

@@ -10,6 +10,13 @@
 //   5. The lasting faults heal if the cluster is stable. If they may have cost the quorum, they
 //      also heal after two election timeouts.
 //   6. A stable cluster without faults ends the run. In any other, all members tick.
+//
+// As the transport does, a member drops what a member sends after its removal.
+//
+// A stable leader without faults may begin a handover: it transfers the leadership, removes itself,
+// or is isolated. The next leader must then be elected without a random election timeout, and in
+// the first two cases before the shortest one. keeps_handover() names the further deviations that
+// do not excuse a timeout.
 #pragma once
 
 #include <array>
@@ -33,6 +40,15 @@ struct Task {
   Number is_held : 1 = 0;  // it waits for the healing
 };
 
+struct Handover {
+  enum class Kind : std::uint8_t { none, transfer, removal, silence };
+
+  Kind kind = Kind::none;
+  std::uint8_t leader = 0;  // the old one
+  std::uint8_t term = 0;    // its term
+  std::uint8_t ticks = 0;
+};
+
 // A state of the cluster. It has no padding, so its bytes can be hashed.
 struct World {
   [[nodiscard]] std::uint64_t fingerprint() const;
@@ -47,8 +63,11 @@ struct World {
   bool needs_proposal = true;
   Members running = 0;
   Members isolated = 0, stopped = 0, slow_disks = 0, slow_applies = 0;  // the lasting faults
+  Members hesitant = 0;  // these may not campaign in their next tick
+  std::array<std::uint8_t, 3> unused{};
+  Handover handover{};
   std::uint8_t size = 0;
-  std::array<Task, 52> queue{};
+  std::array<Task, 50> queue{};
 };
 
 // Steps of different members commute. So a deviation concerns the member that has just taken a
@@ -66,6 +85,7 @@ struct Deviation {
     stop,  // the member crashes, its peers notice, and it stays down
     slow_disk,
     slow_apply,
+    hesitate,
     heal,
     // `member` is the message's place in the queue.
     lose,
@@ -106,6 +126,10 @@ class Schedule {
   [[nodiscard]] unsigned stable_leader(const World& world) const;
   [[nodiscard]] bool may_lack_quorum(const World& world) const;
   [[nodiscard]] bool leave_rest(World& world, Focus& focus);
+  void tick_all(World& world);
+  [[nodiscard]] Handover handover_begun_by(const World& world, const Deviation& deviation) const;
+  [[nodiscard]] bool keeps_handover(const World& world, const Deviation& deviation) const;
+  void check_handover(World& world, unsigned member) const;
   void list_for_member(const World& world, std::uint8_t member, std::vector<Deviation>& list) const;
   void deviate_message(World& world, Focus& focus, const Deviation& deviation);
   void run(World& world, Focus& focus, Task task);
@@ -116,6 +140,7 @@ class Schedule {
 
   Memo memo_;
   World first_;
+  bool has_failover_;
   std::ostream* trace_;
 };
 

@@ -1,4 +1,4 @@
-"""The leader's process ends, and the others elect a successor without an election timeout."""
+"""The leader exits or is removed, and the others elect a successor without an election timeout."""
 
 import contextlib
 import signal
@@ -9,7 +9,7 @@ from patient_cluster import (ELECTION_SECONDS, FLAGS, SOONER_SECONDS, await_succ
                              finish, grow, others_than, term_of)
 from support.clients.cluster_clients import Crowd
 from support.cluster import kept_in_sight, leader_of
-from support.cluster_member import ClusterMember
+from support.cluster_member import ClusterMember, change_members
 from support.program import arguments
 from support.waiting import paused, wait_for
 
@@ -70,6 +70,19 @@ def check_planned_stop(members):
         leader.start()
 
 
+def check_removals(members):
+    """Under writes, appends of the removed leader still arrive after its removal."""
+    crowd = Crowd(members, seed=1, pause=0.005)
+    while len(members) > 3:
+        crowd.await_writes()
+        leader = leader_of(members)
+        term = term_of(leader)
+        members = others_than(leader, members)
+        change_members(members[0], "remove", {"ID": leader.id()})
+        await_successor(members, term)
+    finish(crowd, members)
+
+
 def main():
     args = arguments()
 
@@ -87,6 +100,8 @@ def main():
         check_kills(members, dead_count=1, times=2)
     with cluster("abcde", "--pre-vote=false") as members:
         check_kills(members, dead_count=2, times=1)
+    with cluster("abcde") as members:
+        check_removals(members)
     print("each successor was elected in one round")
 
 

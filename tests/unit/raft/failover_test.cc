@@ -57,6 +57,33 @@ TEST_CASE("the lowest id succeeds without a tick, in whichever order the evidenc
   }
 }
 
+TEST_CASE("a removed leader is replaced without a tick, although its appends still arrive") {
+  Cluster cluster = with_failover(5);
+  cluster.change(n1, "remove n1");
+  cluster.deliver(Cluster::any());
+  cluster.deliver(Cluster::to(n1));
+  cluster.drop([](const Message& message) { return message.type == MessageType::timeout_now; });
+  const auto is_from_leader = [](const Message& message) { return message.from == n1; };
+  const std::vector<Message> late{cluster.network().begin(), cluster.network().end()};
+  cluster.deliver(is_from_leader);
+  for (const Message& message : late) cluster.step(message.to, Received{message});
+  cluster.isolate(n1);
+  cluster.stabilize();
+  check_successor(cluster, n2);
+}
+
+TEST_CASE("a voter that may not campaign when the silence begins joins the failover later") {
+  Cluster cluster = with_failover(3);
+  cluster.isolate(n1);
+  tick_together(cluster, {n2, n3}, static_cast<int>(Config{}.election_ticks) - 1);
+  cluster.tick(n2);
+  cluster.step(n3, Tick{.may_campaign = false});
+  cluster.stabilize();
+  tick_together(cluster, {n2, n3}, 1);
+  check_successor(cluster, n2);
+  CHECK(cluster.node(n2).role() == Role::leader);
+}
+
 TEST_CASE("requests that cross on the way do not split the vote") {
   Cluster cluster = with_failover(5);
   cluster.isolate(n1);

@@ -29,6 +29,15 @@ TEST_CASE("a member with the whole log takes over at once (thesis §3.10)") {
   CHECK(cluster.node(n1).transferring_to() == MemberId{});
 }
 
+TEST_CASE("a lost order to stand is repeated with the next heartbeat") {
+  Cluster cluster = elected();
+  cluster.step(n1, TransferAsked{n2});
+  cluster.drop(Cluster::any());
+  cluster.tick(n1);
+  cluster.stabilize();
+  CHECK(cluster.leader() == n2);
+}
+
 TEST_CASE("a follower passes a transfer request on to the leader") {
   Cluster cluster = elected();
   cluster.step(n2, TransferAsked{n3});

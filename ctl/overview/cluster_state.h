@@ -89,6 +89,7 @@ struct MemberState {
   std::int64_t size = 0;
   std::int64_t size_in_use = 0;
   std::int64_t quota = 0;  // 0: none, or not known
+  bool has_raised_nospace = false;
   bool compacts_by_size = false;
   bool is_full_of_live_data = false;  // only a leader that compacts by size knows
   std::string history_limit{};        // "quota", "memory" or "disk"; empty: none, or not known

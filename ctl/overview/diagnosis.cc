@@ -11,6 +11,7 @@
 #include "common/client/errors.h"
 #include "common/lag.h"
 #include "ctl/overview/backup_findings.h"
+#include "ctl/overview/member_advice.h"
 #include "ctl/overview/redundancy.h"
 #include "ctl/overview/screen.h"
 #include "ctl/overview/space_advice.h"
@@ -276,8 +277,11 @@ void Judge::check_alarms() {
   const char* headline = "The cluster refuses writes.";
   const MemberState* fullest = fullest_of(state_);
   const bool has_space = fullest != nullptr && has_space_again(*fullest);
+  const auto cause = small_quota_alarm(state_);
   for (const std::string& alarm : state_.alarms) {
-    if (alarm == "NOSPACE" && has_space) {
+    if (alarm == "NOSPACE" && cause) {
+      fail(headline, "alarm", cause->problem, cause->advice);
+    } else if (alarm == "NOSPACE" && has_space) {
       fail(headline, "alarm",
            "The data is below the quota again, but the alarm NOSPACE is still active.",
            "Run `quoratectl alarm disarm`.");
@@ -401,7 +405,7 @@ void Judge::check_member(const MemberState& member) {
         "slow.");
   } else if (member.is_learner && member.will_be_promoted) {
     add(Health::healthy, "learner", name + " is a learner, and does not vote yet.",
-        "The leader promotes it once it has kept up for a few seconds.");
+        promotion_advice(state_, member));
   } else if (member.is_learner && !member.is_read_replica && state_.has_member_list) {
     add(Health::healthy, "learner", name + " is a learner, and does not vote.",
         fmt::format("To give it a vote, run `quoratectl member promote {:x}`.", member.id));
@@ -547,9 +551,14 @@ double quota_share(const MemberState& member) {
   return static_cast<double>(member.charged()) / static_cast<double>(member.quota);
 }
 
+bool can_raise_nospace(const MemberState& member) {
+  return !member.is_learner || !member.is_quorate;
+}
+
 const MemberState* fullest_of(const ClusterState& state) {
   const auto fullest = std::ranges::max_element(state.members, {}, [](const MemberState& member) {
-    return std::tuple{member.responds, quota_share(member), member.charged()};
+    return std::tuple{member.responds, can_raise_nospace(member), quota_share(member),
+                      member.charged()};
   });
   return fullest != state.members.end() && fullest->responds ? &*fullest : nullptr;
 }

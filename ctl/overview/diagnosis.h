@@ -37,7 +37,9 @@ struct Diagnosis {
 [[nodiscard]] std::string role_of(const MemberState& member);
 // 0 to 1, or more; 0 without a quota.
 [[nodiscard]] double quota_share(const MemberState& member);
-// The member that is closest to its quota; null if none responds.
+// A learner of Quorate refuses only its own clients.
+[[nodiscard]] bool can_raise_nospace(const MemberState& member);
+// The member that is closest to raising NOSPACE; null if none responds.
 [[nodiscard]] const MemberState* fullest_of(const ClusterState& state);
 // "expires in 3 days", "expired 2 hours ago"
 [[nodiscard]] std::string ending_text(std::int64_t seconds_left);

@@ -172,6 +172,9 @@ void take_status(const pb::StatusResponse& status, MemberState& member) {
   member.is_learner = status.islearner();
   for (const std::string& error : status.errors()) {
     if (mentions(error, client::kCorrupt)) member.is_corrupt = true;
+    if (error.starts_with(fmt::format("memberID:{} alarm:NOSPACE", member.id))) {
+      member.has_raised_nospace = true;
+    }
     if (mentions(error, client::kDiskFailsReads)) member.has_read_errors = true;
     if (mentions(error, client::kReadsWaitForMemory)) member.lacks_client_memory = true;
   }

@@ -7,6 +7,7 @@ ctl_overview_lib = static_library(
   'json.cc',
   'links.cc',
   'load.cc',
+  'member_advice.cc',
   'metrics_page.cc',
   'output.cc',
   'redundancy.cc',

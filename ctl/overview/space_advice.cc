@@ -69,7 +69,50 @@ Finding history_finding(const MemberState& member) {
           "Compaction by size keeps as much history as fits."};
 }
 
+// The voter with the largest quota, if that is larger than the member's and has space for the data.
+const MemberState* roomier_voter(const ClusterState& state, const MemberState& member) {
+  const MemberState* best = &member;
+  for (const MemberState& voter : state.members) {
+    if (voter.is_learner || !voter.responds || voter.has_raised_nospace) continue;
+    // Quorate always reports its quota, so 0 means that it has none.
+    if (voter.quota == 0 && voter.is_quorate) return &voter;
+    if (voter.quota > best->quota && voter.charged() < voter.quota) best = &voter;
+  }
+  return best == &member ? nullptr : best;
+}
+
+std::string restart_advice(const MemberState& member, const MemberState& roomier) {
+  return fmt::format("Restart {} with --quota-backend-bytes={}, as {} has.", shown(member.name),
+                     roomier.quota == 0 ? std::int64_t{-1} : roomier.quota, shown(roomier.name));
+}
+
+void add_learner_quota(const ClusterState& state, const MemberState& member,
+                       std::vector<Finding>& findings) {
+  if (can_raise_nospace(member) || quota_share(member) < kQuotaShareMax) return;
+  const MemberState* const roomier = roomier_voter(state, member);
+  if (roomier == nullptr) return;
+  findings.push_back({Health::warning, "space",
+                      fmt::format("{} uses {:.0f}% of its quota. At 100% it refuses the writes of "
+                                  "its own clients.",
+                                  shown(member.name), 100 * quota_share(member)),
+                      restart_advice(member, *roomier)});
+}
+
 }  // namespace
+
+std::optional<Finding> small_quota_alarm(const ClusterState& state) {
+  for (const MemberState& member : state.members) {
+    if (!member.has_raised_nospace || member.quota == 0) continue;
+    const MemberState* const roomier = roomier_voter(state, member);
+    if (roomier == nullptr) continue;
+    return Finding{Health::failing, "alarm",
+                   fmt::format("{} has raised the alarm NOSPACE, because its quota of {} is "
+                               "smaller than that of {}.",
+                               shown(member.name), bytes_text(member.quota), shown(roomier->name)),
+                   restart_advice(member, *roomier) + " Then run `quoratectl alarm disarm`."};
+  }
+  return std::nullopt;
+}
 
 // Compaction by size keeps a store writable that is far fuller, if the largest request still fits.
 bool has_space_again(const MemberState& fullest) {
@@ -122,6 +165,7 @@ std::string full_disk_advice(const MemberState& member) {
 
 void add_space_findings(const ClusterState& state, std::vector<Finding>& findings) {
   for (const MemberState& member : state.members) {
+    add_learner_quota(state, member, findings);
     if (!member.repack_obstacle.empty()) findings.push_back(repack_finding(member));
     if (!member.history_limit.empty() && member.history_limit != "quota") {
       findings.push_back(history_finding(member));

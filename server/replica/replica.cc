@@ -122,6 +122,7 @@ void Replica::tick() {
   consensus_.step(raft::Tick{.may_campaign = !start_guard_.must_wait()});
   consensus_.log_lag();
   proposer_.tick();
+  quota_.tick();
   members_.tick();
   reads_.tick();
   leases_.tick();
@@ -136,6 +137,13 @@ RaftStatus Replica::raft_status() const {
   RaftStatus status = consensus_.status();
   status.leader = leader();
   return status;
+}
+
+Position Replica::position() const {
+  Position position = consensus_.position();
+  position.quota_bytes = config_.quota_bytes;
+  position.data_bytes = quota_.use().quota.used_bytes;
+  return position;
 }
 
 bool Replica::is_at_rest() const {

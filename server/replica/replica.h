@@ -99,7 +99,7 @@ class Replica final {
   [[nodiscard]] const raft::Node& node() const { return consensus_.node(); }
   [[nodiscard]] MemberId leader() const { return members_.contacts().leader(); }
   [[nodiscard]] RaftStatus raft_status() const;  // with leader()
-  [[nodiscard]] Position position() const { return consensus_.position(); }
+  [[nodiscard]] Position position() const;
   [[nodiscard]] bool is_installing_snapshot() const { return installer_.is_busy(); }
   [[nodiscard]] bool is_backend_large() const {
     return backend_size().used_bytes >= config_.large_backend_bytes;

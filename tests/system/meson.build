@@ -145,6 +145,7 @@ process_tests = {
   'healing/join' : {'timeout' : 300},
   'healing/join_access' : {'timeout' : 300},
   'healing/join_network' : {'args' : with_ctl, 'timeout' : 300},
+  'healing/one_mistake' : {'args' : with_ctl, 'timeout' : 300},
   'healing/read_replica' : {'args' : with_ctl, 'timeout' : 300},
   'healing/rolled_back' : {'args' : with_ctl, 'timeout' : 300},
   'healing/own_cluster' : {'args' : with_ctl, 'timeout' : 600},

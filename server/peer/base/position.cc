@@ -10,11 +10,13 @@ std::string position_json(const Identity& me, const replica::Position& position)
       .add("applied_index", position.applied.value())
       .add("cluster_id", me.cluster.value())
       .add("compact_revision", position.compacted.value())
+      .add("data_bytes", position.data_bytes)
       .add("has_first_entry", position.has_first_entry)
       .add("is_serving", position.is_serving)
       .add("last_index", position.last.value())
       .add("leads_term", position.leads.value())
       .add("member_id", me.member.value())
+      .add("quota_bytes", position.quota_bytes)
       .add("revision", position.revision.value())
       .text();
 }
@@ -37,9 +39,15 @@ Result<replica::Position> parse_position(const http::Response& response, Cluster
       body["member_id"].as<std::uint64_t>() != member.value()) {
     return Error{Code::unavailable, "another member responds at this address"};
   }
-  return replica::Position{Index{*applied},  Revision{*revision}, Revision{*compacted},
-                           *has_first_entry, *is_serving,         Term{*leads},
-                           Index{*last}};
+  return replica::Position{Index{*applied},
+                           Revision{*revision},
+                           Revision{*compacted},
+                           *has_first_entry,
+                           *is_serving,
+                           Term{*leads},
+                           Index{*last},
+                           body["quota_bytes"].get<std::int64_t>(),
+                           body["data_bytes"].get<std::int64_t>()};
 }
 
 }  // namespace quorate::peer

@@ -142,12 +142,36 @@ bool Quota::has_alarm() const {
   return core_.state.alarms().is_raised(etcdserverpb::NOSPACE);
 }
 
+bool Quota::is_learner() const {
+  const membership::Member* const self = core_.state.members().find(core_.config.id);
+  return self != nullptr && self->is_learner;
+}
+
+void Quota::tick() {
+  if (is_learner() && !has_space_for(1)) warn_as_learner();
+}
+
+void Quota::warn_as_learner() {
+  constexpr std::uint64_t kElectionTimeoutsBetween = 60;
+  const std::uint64_t now = core_.ticks.now();
+  if (now < next_warning_tick_) return;
+  next_warning_tick_ = now + kElectionTimeoutsBetween * core_.config.raft.election_ticks;
+  core_.log.warn(
+      "this learner has reached its quota, and refuses the writes of its own clients; give it the "
+      "same --quota-backend-bytes as the voters",
+      {{"quota-backend-bytes", core_.config.quota_bytes}, {"used-bytes", v3_bytes()}});
+}
+
 // Raises the alarm before refusing, so that clients see why.
 void Quota::refuse(Request refused, CommandDone done) {
   const MemberId self = core_.config.id;
   // A PutView points into the caller's bytes, which may be gone by the time of the response.
   if (auto* put = std::get_if<PutView>(&refused)) *put = {};
   Command command{{}, std::move(refused), {}};
+  if (is_learner()) {
+    warn_as_learner();
+    return done(command, no_space());
+  }
   if (core_.state.alarms().has({etcdserverpb::NOSPACE, self})) return done(command, no_space());
   refused_.push_back({std::move(command), std::move(done)});
   if (refused_.size() > 1) return;  // the alarm is on its way
@@ -167,9 +191,13 @@ void Quota::refuse(Request refused, CommandDone done) {
 // ---- Writes that wait
 
 // A write that fits waits behind the others too, or small writes could starve a large one.
+//
+// A waiting write causes a compaction of the whole cluster's history. A learner that is a quarter
+// over its quota has a smaller one than the leader, so it refuses the write instead.
 bool Quota::must_wait(std::uint64_t cost) const {
   if (cost == 0) return false;
   const bool awaits_compaction = core_.config.compacts_by_size && !has_space_for(cost);
+  if (awaits_compaction && is_learner() && !is_below_quota(v3_bytes() / 5 * 4, 0)) return false;
   return (is_awaited() || awaits_compaction || disk_space_ / kCopiesOnDisk < cost) && !has_alarm();
 }
 

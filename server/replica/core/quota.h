@@ -30,11 +30,14 @@ class Quota {
   // raises no alarm.
   enum class Admitted : std::uint8_t { at_once, after_waiting };
   [[nodiscard]] Result<Admitted> admit(const v2store::Command& request);
-  // Raises this member's NOSPACE alarm, then fails the request.
+  // Raises this member's NOSPACE alarm, then fails the request. A learner raises no alarm: the
+  // cluster does not depend on it, so its quota must not stop the clients of other members.
   void refuse(Request refused, CommandDone done);
   // True if any member has a NOSPACE alarm, and the request adds data that applying would not
   // refuse.
   [[nodiscard]] bool is_held_back(const Request& request) const;
+  // A learner warns while its data exceeds its quota, even if it has no clients.
+  void tick();
 
   // ---- Writes that wait, in the order of their arrival
 
@@ -96,6 +99,8 @@ class Quota {
   [[nodiscard]] std::int64_t v3_bytes() const;
   [[nodiscard]] bool is_below_quota(std::int64_t bytes, std::uint64_t cost) const;
   [[nodiscard]] bool has_alarm() const;
+  [[nodiscard]] bool is_learner() const;
+  void warn_as_learner();
   [[nodiscard]] bool leaves_disk_to_v3(std::uint64_t cost) const;
 
   Core core_;
@@ -105,6 +110,7 @@ class Quota {
   bool is_mostly_live_ = false;
   bool is_history_spent_ = false;
   bool wants_disk_measured_ = false;
+  std::uint64_t next_warning_tick_ = 0;
   std::uint64_t disk_measurements_ = 0;  // that have begun
   std::uint64_t disk_space_ = std::numeric_limits<std::uint64_t>::max();
   std::uint64_t measured_disk_space_ = disk_space_;  // before any reservation

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/text/hex.h"
+#include "server/membership/reconfiguration.h"
 #include "server/replica/core/consensus.h"
 #include "server/replica/core/proposer.h"
 #include "server/replica/members/member_changes.h"
@@ -67,6 +68,10 @@ void AutoPromotion::begin_round(MemberId id, Candidate& candidate) {
                  const auto found = candidates_.find(id);
                  if (found == candidates_.end() || found->second.round_began != round) return;
                  found->second.has_responded = has_applied(response, earlier_goal);
+                 if (!response) return;
+                 const Position told = response->value_or(Position{});
+                 found->second.lacks_quota = membership::is_quota_too_small(
+                     told.data_bytes, told.quota_bytes, core_.config.quota_bytes);
                });
 }
 
@@ -76,6 +81,11 @@ void AutoPromotion::promote_one() {
   if (ready == candidates_.end()) return;
   const MemberId id = ready->first;
   ready->second.rounds_passed = 0;  // after a refusal, the learner proves itself again
+  if (ready->second.lacks_quota) {
+    return refused(id, {Code::failed_precondition,
+                        "the data exceeds the learner's quota; restart it with the same "
+                        "--quota-backend-bytes as the voters"});
+  }
   if (membership::promotion_weakens_quorum(core_.state.members().list(), changes_.contacts().list(),
                                            core_.config.election_timeout)) {
     return refused(id, {Code::failed_precondition,
@@ -113,8 +123,9 @@ void AutoPromotion::warn_if_forgotten() {
   }
   core_.log.warn(
       "the leader has not promoted this learner; it waits while a voter is unreachable, which "
-      "`quoratectl status` shows; etcd and earlier releases never promote automatically, so with "
-      "those run the command; a read replica needs --read-replica at each start instead",
+      "`quoratectl status` shows, or while its quota is too small; etcd and earlier releases never "
+      "promote automatically, so with those run the command; a read replica needs --read-replica "
+      "at each start instead",
       {{"leader-member-id", to_hex(leader)}, {"command", command}});
 }
 

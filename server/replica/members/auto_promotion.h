@@ -7,7 +7,8 @@
 // - it responds to a probe: it serves, and has applied all that was committed a round earlier.
 //
 // After three passed rounds in a row, the leader promotes it with the checks of `member promote`,
-// unless that would weaken the quorum (membership::promotion_weakens_quorum).
+// unless that would weaken the quorum (membership::promotion_weakens_quorum), or the learner's
+// quota is too small for the data (membership::is_quota_too_small).
 // The count lives only in the leader's memory, so a new leader begins at zero.
 #pragma once
 
@@ -37,6 +38,7 @@ class AutoPromotion {
     Index goal;                     // the commit index at that tick
     bool was_heard = false;         // by Raft, in this round
     bool has_responded = false;     // to this round's probe, and well
+    bool lacks_quota = false;       // by its last response to a probe
     unsigned rounds_passed = 0;
     std::string refusal{};  // the last one that was logged
   };

@@ -1,0 +1,87 @@
+"""A wrong setting or address of one machine costs the others nothing, and `status` names it."""
+
+import json
+
+from joining import JoinCase, await_voters, members_at
+from support.cases.cluster_case import ClusterCase
+from support.cases.member_case import main
+from support.ctl import endpoints
+from support.waiting import Wrong, wait_for
+
+LARGE, SMALL = "--quota-backend-bytes=8000000", "--quota-backend-bytes=500000"
+
+
+class MistakeCase(JoinCase, ClusterCase):
+    def findings(self, *members):
+        report = json.loads(self.ctl(endpoints(*members), "status", "-w=json", status=None))
+        return " ".join(f"{each['problem']} {each['advice']}" for each in report["findings"])
+
+    def await_finding(self, words, *members):
+        """Returns the text of all findings."""
+        return wait_for(f'status says "{words}"',
+                        lambda: words in (text := self.findings(*members)) and text)
+
+
+class SmallQuota(MistakeCase):
+    def filled(self):
+        a = self.single(LARGE)
+        a.put("large", "x" * 700_000)
+        return a
+
+    def test_a_read_replica_refuses_only_its_own_clients(self):
+        a = self.filled()
+        replica = self.joiner("r", "--read-replica", SMALL, at=[a]).start()
+        replica.await_line("give it the same --quota-backend-bytes")
+        with self.assertRaisesRegex(Wrong, "database space exceeded"):
+            replica.put("key")
+        with self.assertRaisesRegex(Wrong, "database space exceeded"):
+            replica.ask("lease/grant", {"TTL": 60})
+        a.put("key")
+        text = self.await_finding(f"Restart r with {LARGE}", a)
+        self.assertNotIn("the cluster refuses", text)
+
+    def test_a_read_replica_does_not_compact_the_history_of_the_others(self):
+        by_size = "--auto-compaction-mode=size"
+        a = self.single(LARGE, by_size)
+        revision = a.put("large", "x" * 700_000)
+        a.put("large")
+        replica = self.joiner("r", "--read-replica", SMALL, by_size, at=[a]).start()
+        replica.await_line("give it the same --quota-backend-bytes")
+        with self.assertRaisesRegex(Wrong, "database space exceeded"):
+            replica.put("key")
+        self.assertIn("x" * 700_000, self.ctl(endpoints(a), "get", "large", f"--rev={revision}"))
+
+    def test_a_joiner_votes_only_once_the_data_fits_its_quota(self):
+        a = self.filled()
+        b = self.joiner("b", SMALL, at=[a])
+        b.spawn()
+        a.await_line("the data exceeds the learner's quota")
+        self.assertEqual([each["name"] for each in members_at(a) if "isLearner" in each], ["b"])
+        self.await_finding("does not promote it while the data exceeds", a)
+        b.stop()
+        b.spawn(LARGE)
+        await_voters(a, "ab")
+
+    def test_a_full_cluster_promotes_a_joiner_with_the_same_quota(self):
+        a = self.filled()
+        a.stop()
+        a.start(SMALL)
+        with self.assertRaisesRegex(Wrong, "database space exceeded"):
+            a.put("key")
+        self.joiner("b", SMALL, at=[a]).spawn()
+        await_voters(a, "ab")
+        self.await_finding("The data has reached the quota", a)
+
+    def test_status_names_the_voter_that_has_raised_the_alarm(self):
+        a, b = self.cluster("ab", LARGE)
+        a.put("large", "x" * 700_000)
+        b.stop()
+        b.start(SMALL)
+        with self.assertRaisesRegex(Wrong, "database space exceeded"):
+            b.put("key")
+        text = self.await_finding("b has raised the alarm NOSPACE", a)
+        self.assertIn(f"Restart b with {LARGE}", text)
+
+
+if __name__ == "__main__":
+    main(side_by_side=True)

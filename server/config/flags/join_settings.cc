@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 #include "common/text/utf8.h"
 #include "server/config/config_error.h"
@@ -245,6 +246,12 @@ void fill_join_defaults(Config& c, const Result<std::string>& default_host) {
   if (!has_second && own.trusted_ca_file.empty() && !own.client_cert_auth) return;
   c.join.cert = has_second ? own.client_cert_file : own.cert_file;
   c.join.key = has_second ? own.client_key_file : own.key_file;
+}
+
+bool has_explicit_peer_urls(const Config& c) {
+  const std::vector<Url>& urls = c.cluster.advertise_peer_urls;
+  return !is_just(urls, "http://localhost:2380") && std::ranges::none_of(urls, is_wildcard) &&
+         c.member.configured_machine.ends_with(' ' + join_commas(url_texts(urls)));
 }
 
 void check_first_join(const Config& c) {

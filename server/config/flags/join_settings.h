@@ -24,6 +24,10 @@ void check_join(Config& config);
 // Advertises `default_host` in place of 0.0.0.0, and fills in the certificate files.
 void fill_join_defaults(Config& config, const Result<std::string>& default_host);
 
+// True if the flags spell out the advertised peer URLs. False of the default, and of URLs that are
+// derived from a wildcard: the default route or the host name may not be what the peers dial.
+[[nodiscard]] bool has_explicit_peer_urls(const Config& config);
+
 // The checks for a member without data. Throws ConfigError.
 void check_first_join(const Config& config);
 

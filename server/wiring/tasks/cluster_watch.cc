@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "server/config/flags/join_settings.h"
 #include "server/membership/reach.h"
 
 namespace quorate {
@@ -110,7 +111,12 @@ void ClusterWatch::when_cleared(std::function<void()> serve) {
   const auto members = replica_.state().members().list();
   const auto urls = url_texts(config.cluster.advertise_peer_urls);
   serve_ = std::move(serve);
-  if (!config.join.is_given() || !membership::has_no_address(members, urls)) return serve_if_due();
+  // A forced member has passed the checks of the start with its stored URLs, and is alone now.
+  const bool has_moved = config.cluster.force_new_cluster && members.size() == 1 &&
+                         members[0].peer_urls != urls && config::has_explicit_peer_urls(config);
+  if (!config.join.is_given() || !(has_moved || membership::has_no_address(members, urls))) {
+    return serve_if_due();
+  }
   // No machine could join otherwise.
   runtime_.log.info("updating the peer URLs from the flags", {{"peer-urls", urls}});
   replica_.members().update(members[0].id, urls,

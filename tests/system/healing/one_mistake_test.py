@@ -5,7 +5,9 @@ import json
 from joining import JoinCase, await_voters, members_at
 from support.cases.cluster_case import ClusterCase
 from support.cases.member_case import main
+from support.cluster import QUICK
 from support.ctl import endpoints
+from support.ports import free_port
 from support.waiting import Wrong, wait_for
 
 LARGE, SMALL = "--quota-backend-bytes=8000000", "--quota-backend-bytes=500000"
@@ -81,6 +83,37 @@ class SmallQuota(MistakeCase):
             b.put("key")
         text = self.await_finding("b has raised the alarm NOSPACE", a)
         self.assertIn(f"Restart b with {LARGE}", text)
+
+
+class NewAddress(MistakeCase):
+    def survivor(self):
+        a, b = self.cluster("ab")
+        a.put("colour", "green")
+        a.kill()
+        b.kill()
+        a.flags = [*QUICK, "--force-new-cluster"]
+        self.join_the_dead = f"--join={b.url}"
+        return a
+
+    def test_a_forced_member_takes_its_peer_url(self):
+        a = self.survivor()
+        a.peer_url = f"http://127.0.0.2:{free_port()}"
+        a.start(f"--join={a.url}")
+        self.assertEqual(members_at(a)[0]["peerURLs"], [a.peer_url])
+        self.joiner("c", at=[a]).spawn()
+        await_voters(a, "ac")
+
+    def test_it_keeps_the_stored_url_with_a_wildcard_or_without_join(self):
+        a = self.survivor()
+        stored = a.peer_url
+        a.peer_url = f"http://127.0.0.2:{free_port()}"
+        wildcard = f"--initial-advertise-peer-urls=http://0.0.0.0:{a.peer_port}"
+        for flags in ([f"--initial-advertise-peer-urls={a.peer_url}"],
+                      [wildcard, self.join_the_dead],
+                      [wildcard, self.join_the_dead, "--bootstrap-expect=2"]):
+            a.start(*flags)
+            self.assertEqual(members_at(a)[0]["peerURLs"], [stored])
+            a.stop()
 
 
 if __name__ == "__main__":

@@ -29,10 +29,6 @@ std::string listed(std::vector<std::string> names, const char* word = "and") {
   return names.empty() ? last : fmt::format("{} {} {}", fmt::join(names, ", "), word, last);
 }
 
-bool is_missing(const MemberState& member) {
-  return !member.responds && member.is_connected != true;
-}
-
 // A member that has no descriptors or memory for another client still serves its metrics.
 bool rejects_clients(const MemberState& member) {
   return member.responds && member.has_leader && member.connect_failure == ConnectFailure::closed;

@@ -38,6 +38,10 @@ membership::VoterLink link_of(const MemberState& from, const MemberState& to) {
 
 }  // namespace
 
+bool is_missing(const MemberState& member) {
+  return !member.responds && member.is_connected != true;
+}
+
 bool takes_part(const MemberState& member) {
   return member.responds && member.has_leader && !member.is_starting && member.serves != false;
 }

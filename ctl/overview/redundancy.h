@@ -11,6 +11,8 @@ namespace quorate::ctl::overview {
 
 using Voters = std::vector<const MemberState*>;
 
+// Neither this command nor its peers reach it.
+[[nodiscard]] bool is_missing(const MemberState& member);
 // It responds, has a leader, and has failed no read.
 [[nodiscard]] bool takes_part(const MemberState& member);
 // Also true of a voter that only its peers reach.

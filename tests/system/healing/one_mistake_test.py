@@ -116,5 +116,17 @@ class NewAddress(MistakeCase):
             a.stop()
 
 
+class DeadVoter(MistakeCase):
+    def test_status_names_the_removal_that_a_successor_waits_for(self):
+        a, b, c = self.cluster("abc")
+        removal = f"member remove {c.id():x}"
+        c.kill()
+        self.joiner("d", at=[a, b]).spawn()
+        text = self.await_finding(f"Start c, or run `quoratectl {removal}`", a, b)
+        self.assertNotIn("a few seconds", text)
+        self.ctl(endpoints(a), *removal.split())
+        await_voters(a, "abd")
+
+
 if __name__ == "__main__":
     main(side_by_side=True)

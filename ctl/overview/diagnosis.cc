@@ -485,6 +485,7 @@ void Judge::check_space() {
 
 void Judge::check_setup(const MemberState& member) {
   const std::string name = shown(member.name);
+  if (const auto port = peer_port_finding(member)) diagnosis_.findings.push_back(*port);
   if (member.has_moved_data) {
     add(Health::warning, "data-directory",
         fmt::format("The data directory of {} was moved or mounted over.", name),

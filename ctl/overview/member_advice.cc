@@ -8,6 +8,7 @@
 
 #include "ctl/overview/redundancy.h"
 #include "ctl/overview/screen.h"
+#include "server/membership/dialed_url.h"
 #include "server/membership/reconfiguration.h"
 
 namespace quorate::ctl::overview {
@@ -33,6 +34,21 @@ std::string promotion_advice(const ClusterState& state, const MemberState& learn
   return fmt::format(
       "The leader does not promote it while a voter is unreachable. Start {}, or run {}.",
       fmt::join(names, " and "), fmt::join(removals, " or "));
+}
+
+std::optional<Finding> peer_port_finding(const MemberState& member) {
+  std::vector<std::string> dialed = member.peer_urls;
+  for (std::string& text : dialed) {
+    const auto url = Url::parse(text);
+    if (url && membership::dialed_url(*url) != *url) text = membership::dialed_url(*url).text();
+  }
+  if (dialed == member.peer_urls) return std::nullopt;
+  return Finding{Health::healthy, "peer-port",
+                 fmt::format("The peer port of {} is above 65535, so etcd and Quorate 0.8 cannot "
+                             "dial it.",
+                             shown(member.name)),
+                 fmt::format("Run `quoratectl member update {:x} --peer-urls={}`.", member.id,
+                             shown(fmt::format("{}", fmt::join(dialed, ","))))};
 }
 
 }  // namespace quorate::ctl::overview

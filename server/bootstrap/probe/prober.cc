@@ -15,6 +15,7 @@
 #include "common/json/reader.h"
 #include "common/text/hex.h"
 #include "server/bootstrap/probe/wire.h"
+#include "server/membership/dialed_url.h"
 #include "server/peer/base/position.h"
 #include "server/peer/clients/member_lists.h"
 
@@ -183,6 +184,11 @@ struct Prober::State {
     send(url, how, {.target = std::string{path}}, std::move(then));
   }
 
+  void get_from_peer(const Url& url, std::string_view path,
+                     Callback<void(const Result<http::Response>&)> then) {
+    get(membership::dialed_url(url), options.as_peer, path, std::move(then));
+  }
+
   void send(const Url& url, const http::ClientOptions& how, http::Request request,
             Callback<void(const Result<http::Response>&)> then) {
     round->send(http::origin_of(url), how, std::move(request),
@@ -255,7 +261,7 @@ struct Prober::State {
       reading.error = "it uses http, but this machine's peer URLs use https";
       return;
     }
-    get(url, options.as_peer, kReportPath, [this, &url, &reading](const auto& response) {
+    get_from_peer(url, kReportPath, [this, &url, &reading](const auto& response) {
       if (is_ok(response)) reading.report = parse_report(response->body);
       reading.error = error_of(response);
       if (reading.report) return follow(reading);
@@ -268,12 +274,12 @@ struct Prober::State {
   }
 
   void read_other_member(const Url& url, Reading& reading) {
-    get(url, options.as_peer, "/members", [this, &url, &reading](const auto& list) {
+    get_from_peer(url, "/members", [this, &url, &reading](const auto& list) {
       auto running = is_ok(list) ? member_in(*list, url) : std::nullopt;
       if (!running) return;
       reading.report = Report{{}, std::move(*running)};
       follow(reading);
-      get(url, options.as_peer, peer::kPositionPath, [&reading](const auto& position) {
+      get_from_peer(url, peer::kPositionPath, [&reading](const auto& position) {
         if (position) add_position(*position, std::get<Running>(reading.report->state));
       });
     });

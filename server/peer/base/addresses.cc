@@ -4,6 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include "server/membership/dialed_url.h"
+
 namespace quorate::peer {
 
 Addresses::Addresses(const Context& context, const std::vector<std::string>& urls)
@@ -24,7 +26,8 @@ void Addresses::set(const std::vector<std::string>& urls) {
     const http::ClientOptions options{.tls = context_.options.tls,
                                       .tls_hooks = context_.options.tls_hooks,
                                       .connect_timeout = context_.options.dial_timeout};
-    clients_.push_back(std::make_shared<http::Client>(context_.loop, *url, options));
+    clients_.push_back(
+        std::make_shared<http::Client>(context_.loop, membership::dialed_url(*url), options));
   }
 }
 

@@ -5,7 +5,7 @@ import json
 from joining import JoinCase, await_voters, members_at
 from support.cases.cluster_case import ClusterCase
 from support.cases.member_case import main
-from support.cluster import QUICK
+from support.cluster import QUICK, form, start_all
 from support.ctl import endpoints
 from support.ports import free_port
 from support.waiting import Wrong, wait_for
@@ -126,6 +126,25 @@ class DeadVoter(MistakeCase):
         self.assertNotIn("a few seconds", text)
         self.ctl(endpoints(a), *removal.split())
         await_voters(a, "abd")
+
+
+class LargePeerPorts(MistakeCase):
+    def test_stored_ports_are_dialed_modulo_65536(self):
+        members = a, b = [self.member(name) for name in "ab"]
+        for member in members:
+            member.peer_url = f"http://127.0.0.1:{member.peer_port + 65536}"
+        form(members)
+        self.assertIn("the port is above 65535", self.refusal(a))
+        for member in members:
+            member.peer_url = f"http://127.0.0.1:{member.peer_port}"
+        start_all(members)
+        self.joiner("c", at=[a, b]).spawn()
+        await_voters(a, "abc")
+        for member in members:
+            update = f"member update {member.id():x} --peer-urls={member.peer_url}"
+            self.await_finding(f"`quoratectl {update}`", a)
+            self.ctl(endpoints(a), *update.split())
+        wait_for("status is content", lambda: not self.findings(a))
 
 
 if __name__ == "__main__":

@@ -232,19 +232,25 @@ void Judge::check_links() {
   if (!has_quorum_) return;
   const char* const warning =
       can_lose_member(voters_) ? "" : "Stop no other member until this is fixed. ";
-  for (const MemberState* to : voters_) {
+  Voters active = voters_;
+  std::erase_if(active, [](const MemberState* voter) { return !is_active(*voter); });
+  for (const MemberState* to : active) {
     std::vector<std::string> names;
-    for (const MemberState* from : voters_) {
-      if (is_active(*from) && can_dial(*from, *to) == false) names.push_back(shown(from->name));
+    for (const MemberState* from : active) {
+      if (can_dial(*from, *to) == false) names.push_back(shown(from->name));
     }
-    if (names.empty() || !is_active(*to)) continue;
+    if (names.empty()) continue;
+    std::string of_leader;
+    if (to->is_leader && active.size() == 2) {
+      of_leader = undialed_leader_advice(*to, *active[active[0] == to ? 1 : 0]);
+    }
     add(Health::warning, "peer-link",
         fmt::format("{} cannot dial {} at {}.", listed(names), shown(to->name),
                     shown(fmt::format("{}", fmt::join(to->peer_urls, ", ")))),
         fmt::format("{}If its peer URL has changed, run "
                     "`quoratectl member update {:x} --peer-urls=URL`. Otherwise check DNS, "
-                    "firewalls and peer certificates; the server logs have the error.",
-                    warning, to->id));
+                    "firewalls and peer certificates; the server logs have the error.{}",
+                    warning, to->id, of_leader));
   }
 }
 

@@ -36,6 +36,13 @@ std::string promotion_advice(const ClusterState& state, const MemberState& learn
       fmt::join(names, " and "), fmt::join(removals, " or "));
 }
 
+std::string undialed_leader_advice(const MemberState& leader, const MemberState& follower) {
+  return fmt::format(
+      " Either nobody can dial {0}, or {1} can dial nobody, as with broken DNS. Lease renewals at "
+      "{1} fail while {0} leads, so run `quoratectl move-leader {2:x}`.",
+      shown(leader.name), shown(follower.name), follower.id);
+}
+
 std::optional<Finding> peer_port_finding(const MemberState& member) {
   std::vector<std::string> dialed = member.peer_urls;
   for (std::string& text : dialed) {

@@ -12,6 +12,11 @@ namespace quorate::ctl::overview {
 // Says what a learner waits for, by the rules of server/replica/members/auto_promotion.h.
 [[nodiscard]] std::string promotion_advice(const ClusterState& state, const MemberState& learner);
 
+// For a leader that the only other running voter cannot dial. The leader then keeps its role,
+// because no third voter tells whose fault that is (server/membership/leader_links.h).
+[[nodiscard]] std::string undialed_leader_advice(const MemberState& leader,
+                                                 const MemberState& follower);
+
 // Nothing unless a peer port of the member is above 65535.
 [[nodiscard]] std::optional<Finding> peer_port_finding(const MemberState& member);
 

@@ -5,7 +5,7 @@ import json
 from joining import JoinCase, await_voters, members_at
 from support.cases.cluster_case import ClusterCase
 from support.cases.member_case import main
-from support.cluster import QUICK, form, start_all
+from support.cluster import QUICK, form, lead, start_all
 from support.ctl import endpoints
 from support.ports import free_port
 from support.waiting import Wrong, wait_for
@@ -145,6 +145,23 @@ class LargePeerPorts(MistakeCase):
             self.await_finding(f"`quoratectl {update}`", a)
             self.ctl(endpoints(a), *update.split())
         wait_for("status is content", lambda: not self.findings(a))
+
+
+class UndialedLeader(MistakeCase):
+    def test_status_names_both_causes_and_the_transfer(self):
+        a, b, c = self.cluster("abc")
+        lease = {"ID": b.ask("lease/grant", {"TTL": 600})["ID"]}
+        c.kill()
+        a.stop()
+        a.start(f"--listen-peer-urls=http://127.0.0.1:{free_port()}")
+        lead(a, [a, b])
+        transfer = f"move-leader {b.id():x}"
+        text = self.await_finding(f"`quoratectl {transfer}`", a, b)
+        self.assertIn("Either nobody can dial a, or b can dial nobody", text)
+        self.ctl(endpoints(a, b), *transfer.split())
+        for member in (a, b):
+            self.assertEqual(member.ask("lease/keepalive", lease)["result"]["TTL"], "600")
+        self.assertNotIn("move-leader", self.await_finding("b cannot dial a", a, b))
 
 
 if __name__ == "__main__":

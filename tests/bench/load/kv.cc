@@ -5,7 +5,6 @@
 // At a fixed rate, the time counts from when a request was due. So if a slow request delays later
 // ones, that delay counts too.
 #include <algorithm>
-#include <csignal>
 #include <cstdio>
 #include <map>
 #include <memory>
@@ -42,8 +41,6 @@ struct Options {
 
 // The load runs for this share of --seconds before the measurement begins.
 constexpr double kWarmUp = 0.1;
-
-volatile std::sig_atomic_t is_terminated = 0;
 
 std::string range_request(std::uint64_t first, const Options& options) {
   std::string out;
@@ -110,7 +107,7 @@ class Pace {
     if (count_ == warm_up_) give_up("--rate and --seconds leave no request to measure");
     if (!options.is_endless) return;
     count_ = UINT64_MAX;
-    std::signal(SIGTERM, [](int) { is_terminated = 1; });
+    catch_termination();
   }
 
   void arrived(std::uint64_t number) {
@@ -125,7 +122,7 @@ class Pace {
     for (std::uint64_t next = 0; next < count_;) {
       loop.run_until([] { return false; }, due(next));
       while (next < count_ && due(next) <= Steady::now()) calls.set_limit(++next);
-      if (is_terminated != 0 && next > warm_up_) count_ = next;
+      if (is_terminated() && next > warm_up_) count_ = next;
     }
     loop.run_until([&] { return arrived_ == count_ && calls.is_idle(); });
     std::sort(latencies_.begin(), latencies_.end());

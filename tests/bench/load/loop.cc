@@ -2,24 +2,50 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <csignal>
 #include <poll.h>
 #include <sstream>
 #include <sys/prctl.h>
+#include <utility>
 
 namespace quorate::bench {
+namespace {
 
-Loop::Loop() {
+volatile std::sig_atomic_t has_sigterm = 0;
+
+}  // namespace
+
+void catch_termination() {
+  std::signal(SIGTERM, [](int) { has_sigterm = 1; });
+}
+
+bool is_terminated() {
+  return has_sigterm != 0;
+}
+
+std::string endpoint_at(const std::string& endpoints, std::size_t number) {
+  std::vector<std::string> all;
+  std::istringstream list{endpoints};
+  for (std::string each; std::getline(list, each, ',');) all.push_back(each);
+  if (all.empty()) give_up("--endpoint is empty");
+  return all[number % all.size()];
+}
+
+Loop::Loop(Restarts restarts) : restarts_{restarts} {
   // Make timeouts exact: by default the kernel may delay them by 50 us.
   ::prctl(PR_SET_TIMERSLACK, 1UL);
 }
 
 Pipe& Loop::connect(const std::string& endpoints, Listener& listener) {
-  std::vector<std::string> all;
-  std::istringstream list{endpoints};
-  for (std::string each; std::getline(list, each, ',');) all.push_back(each);
-  if (all.empty()) give_up("--endpoint is empty");
-  const std::string& endpoint = all[pipes_.size() % all.size()];
-  return *pipes_.emplace_back(std::make_unique<Pipe>(endpoint, listener));
+  try {
+    return add(std::make_unique<Pipe>(endpoint_at(endpoints, pipes_.size()), listener, restarts_));
+  } catch (const SocketError& error) {
+    give_up(error.what());
+  }
+}
+
+Pipe& Loop::add(std::unique_ptr<Pipe> pipe) {
+  return *pipes_.emplace_back(std::move(pipe));
 }
 
 void Loop::run_until(const std::function<bool()>& done,

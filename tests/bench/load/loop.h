@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -16,10 +17,12 @@ using Steady = std::chrono::steady_clock;
 
 class Loop {
  public:
-  Loop();
+  explicit Loop(Restarts restarts = Restarts::unexpected);
 
   // `endpoints` is a list with commas. Successive connections go to its entries in turn.
   Pipe& connect(const std::string& endpoints, Listener& listener);
+  [[nodiscard]] Restarts restarts() const { return restarts_; }
+  Pipe& add(std::unique_ptr<Pipe> pipe);
 
   // Runs until `done` returns true or `deadline` passes. Calls `done` before each round of reads.
   void run_until(const std::function<bool()>& done,
@@ -29,8 +32,16 @@ class Loop {
   }
 
  private:
+  Restarts restarts_;
   std::vector<std::unique_ptr<Pipe>> pipes_;
 };
+
+// Returns an entry of a list with commas. The list repeats after its end.
+[[nodiscard]] std::string endpoint_at(const std::string& endpoints, std::size_t number);
+
+// After catch_termination(), SIGTERM only makes is_terminated() true.
+void catch_termination();
+[[nodiscard]] bool is_terminated();
 
 inline Steady::duration duration_of(double seconds) {
   return std::chrono::duration_cast<Steady::duration>(std::chrono::duration<double>{seconds});

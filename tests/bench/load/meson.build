@@ -2,6 +2,7 @@
 executable(
   'quorate-load',
   'auth.cc',
+  'balancer.cc',
   'calls.cc',
   'fill.cc',
   'heads.cc',

@@ -30,6 +30,7 @@ constexpr std::uint8_t kPadded = 0x8;
 constexpr std::size_t kHeadBytes = 9;
 constexpr std::size_t kFrameBytesMax = 16'384;
 constexpr std::uint16_t kInitialWindowSize = 4;
+constexpr std::uint32_t kRefusedStream = 7;
 constexpr std::string_view kPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
 constexpr std::uint32_t kStreamWindow = 4 << 20;
@@ -59,10 +60,12 @@ void give_up(const std::string& why) {
   std::exit(1);  // NOLINT(concurrency-mt-unsafe): nothing is left to lose
 }
 
-Pipe::Pipe(const std::string& endpoint, Listener& listener)
+Pipe::Pipe(const std::string& endpoint, Listener& listener, Restarts restarts)
     : listener_{listener},
       heads_{endpoint.starts_with("https:")},
-      socket_{endpoint},
+      restarts_{restarts},
+      state_{restarts == Restarts::expected ? State::connecting : State::ready},
+      socket_{std::in_place, endpoint},
       input_(kInputBytes) {
   output_ += kPreface;
   std::string settings{'\0', static_cast<char>(kInitialWindowSize)};
@@ -138,10 +141,16 @@ void Pipe::send_all_unsent() {
 }
 
 void Pipe::flush() {
-  while (sent_ < output_.size()) {
-    const std::size_t taken = socket_.send(std::string_view{output_}.substr(sent_));
-    if (taken == 0) return;
-    sent_ += taken;
+  try {
+    while (socket_ && sent_ < output_.size()) {
+      const std::size_t taken = socket_->send(std::string_view{output_}.substr(sent_));
+      first_unsent_ = next_;
+      if (taken == 0) return;
+      sent_ += taken;
+    }
+  } catch (const SocketError& error) {
+    // Responses may still wait in the socket. receive() takes them, and then ends the other calls.
+    go_away(error.what(), first_unsent_);
   }
   output_.clear();
   sent_ = 0;
@@ -150,10 +159,18 @@ void Pipe::flush() {
 // ---- In
 
 void Pipe::receive() {
-  do {
-    filled_ += socket_.receive(std::span{input_}.subspan(filled_));
-    take_frames();
-  } while (socket_.has_buffered());
+  if (!socket_) return;
+  Socket& socket = *socket_;
+  try {
+    do {
+      filled_ += socket.receive(std::span{input_}.subspan(filled_));
+      take_frames();
+    } while (socket.has_buffered());
+  } catch (const SocketError& error) {
+    go_away(error.what(), first_unsent_);
+    while (!streams_.empty()) end(streams_.begin()->first);
+  }
+  if (state_ == State::gone && streams_.empty()) socket_.reset();
 }
 
 void Pipe::take_frames() {
@@ -180,6 +197,7 @@ void Pipe::take_frame(std::uint8_t kind, std::uint8_t flags, StreamNumber stream
       if ((flags & kEndStream) != 0) end(stream);
       return;
     case kReset:
+      if (number_of(payload.data()) == kRefusedStream) return end_unaccepted(stream);
       return end(stream);
     case kSettings:
       return take_settings(flags, payload);
@@ -187,7 +205,7 @@ void Pipe::take_frame(std::uint8_t kind, std::uint8_t flags, StreamNumber stream
       if ((flags & kAck) == 0) write_frame(kPing, kAck, 0, payload);
       return;
     case kGoAway:
-      give_up("the server goes away");
+      return go_away("the server goes away", number_of(payload.data()) + 1);
     case kWindowUpdate:
       return take_window(stream, payload);
     default:
@@ -240,6 +258,7 @@ void Pipe::take_settings(std::uint8_t flags, std::string_view payload) {
     for (auto& [number, stream] : streams_) stream.window += window - stream_window_;
     stream_window_ = window;
   }
+  if (state_ == State::connecting) state_ = State::ready;
   write_frame(kSettings, kAck, 0, {});
   send_all_unsent();
 }
@@ -256,6 +275,16 @@ void Pipe::take_window(StreamNumber number, std::string_view payload) {
 
 void Pipe::end(StreamNumber number) {
   if (streams_.erase(number) > 0) listener_.on_end(*this, number);
+}
+
+void Pipe::end_unaccepted(StreamNumber number) {
+  if (streams_.erase(number) > 0) listener_.on_unaccepted(*this, number);
+}
+
+void Pipe::go_away(const std::string& why, StreamNumber first_unaccepted) {
+  if (restarts_ == Restarts::unexpected) give_up(why);
+  state_ = State::gone;
+  for (StreamNumber number = first_unaccepted; number < next_; ++number) end_unaccepted(number);
 }
 
 }  // namespace quorate::bench

@@ -12,12 +12,13 @@
 #include <optional>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include <CLI/CLI.hpp>
 
 #include "common/wire.h"
-#include "tests/bench/load/calls.h"
+#include "tests/bench/load/balancer.h"
 #include "tests/bench/load/loads.h"
 #include "tests/bench/load/requests.h"
 #include "tests/bench/load/stall_watch.h"
@@ -40,6 +41,7 @@ struct Options {
   double compact_seconds = 10;
   double report_seconds = 0;
   bool watches_clock = false;
+  bool expects_restarts = false;
   std::uint64_t limit = 500;
   double pause_seconds = 0;
 
@@ -78,22 +80,61 @@ void print_latencies(const char* prefix, std::vector<double>& latencies) {
   latencies.clear();
 }
 
+// Sends one compaction at a time: a second one at the same revision would be refused.
+class Compactions final : public Listener {
+ public:
+  Compactions(Loop& loop, const std::string& endpoint)
+      : balancer_{loop, endpoint, *this, kMembersMax} {}
+
+  // Starts a compaction at `revision`, unless `limit` have ended.
+  void begin_until(std::uint64_t limit, std::uint64_t revision) {
+    balancer_.redial();
+    if (!is_idle_ || ended_ >= limit || revision <= revision_) return;
+    Pipe* pipe = balancer_.next();
+    if (pipe == nullptr) return;
+    std::string request;
+    wire::append_number(1, revision, request);
+    pipe->call("/etcdserverpb.KV/Compact", request);
+    revision_ = revision;
+    is_idle_ = false;
+  }
+
+  [[nodiscard]] bool is_idle() const { return is_idle_; }
+  [[nodiscard]] std::uint64_t errors() const { return ended_ - responses_; }
+
+  void on_message(Pipe& /*pipe*/, StreamNumber /*stream*/, std::string_view /*message*/) override {
+    has_response_ = true;
+  }
+  void on_end(Pipe& /*pipe*/, StreamNumber /*stream*/) override {
+    ++ended_;
+    if (std::exchange(has_response_, false)) ++responses_;
+    is_idle_ = true;
+  }
+  void on_unaccepted(Pipe& /*pipe*/, StreamNumber /*stream*/) override { is_idle_ = true; }
+
+ private:
+  Balancer balancer_;
+  bool is_idle_ = true;
+  bool has_response_ = false;
+  std::uint64_t revision_ = 0;
+  std::uint64_t ended_ = 0;
+  std::uint64_t responses_ = 0;
+};
+
 class UpdateLoad {
  public:
   UpdateLoad(const std::string& endpoint, const Options& options)
       : options_{options},
+        loop_{options.expects_restarts ? Restarts::expected : Restarts::unexpected},
         pods_{"pods", options.pods, options.value_bytes, options.values()},
         nodes_{"leases", options.nodes, kNodeLeaseBytes, options.values()},
         updates_{loop_, endpoint, pods_, Updates::Order::random, options.clients},
         renewals_{loop_, endpoint, nodes_, Updates::Order::in_turn, options.nodes / 10 + 1},
-        compactions_{
-            loop_,
-            endpoint,
-            {"/etcdserverpb.KV/Compact", [this](auto) { return compaction(); }, {}, 1, 1}} {
+        compactions_{loop_, endpoint} {
     nodes_.read_revisions(endpoint);
     const std::uint64_t revision = pods_.read_revisions(endpoint);
     for (std::size_t i = 0; i < kWatchers; ++i) {
-      watchers_.emplace_back(loop_, endpoint, pods_, revision);
+      watchers_.emplace_back(loop_, endpoint, pods_, revision, i);
     }
     // The time counts from when a request was due.
     renewals_.on_done([this](std::uint64_t number) {
@@ -109,12 +150,22 @@ class UpdateLoad {
   }
 
   void run() {
+    if (options_.expects_restarts) {
+      catch_termination();
+      std::printf("begun\n");
+      std::fflush(stdout);
+    }
     begin_ = Steady::now();
     const auto tick = duration_of(tick_seconds());
-    for (auto next = begin_ + tick; seconds_since(begin_) < options_.seconds; next += tick) {
+    for (auto next = begin_ + tick; seconds_since(begin_) < options_.seconds && !is_terminated();
+         next += tick) {
       loop_.run_until([this] { return begin_due(), false; }, next);
     }
-    loop_.run_until([this] { return updates_.is_idle() && renewals_.is_idle(); });
+    loop_.run_until([this] {
+      updates_.begin_until(0);
+      renewals_.begin_until(0);
+      return updates_.is_idle() && renewals_.is_idle();
+    });
     const std::uint64_t last = *std::max_element(pods_.revisions.begin(), pods_.revisions.end());
     loop_.run_until([&] { return slowest().revision() >= last; },
                     Steady::now() + kLastEventTimeout);
@@ -144,10 +195,10 @@ class UpdateLoad {
     while (options_.rate > 0 && update_due(updates_due_) <= now) ++updates_due_;
     updates_.begin_until(options_.rate > 0 ? updates_due_ : slowest().events() + kEventsAheadMax);
     renewals_.begin_until(due(lease_rate()));
-    if (options_.compact_seconds > 0 && slowest().revision() > compacted_) {
-      // One at a time: a second compaction at the same revision would be refused.
-      compactions_.set_limit(std::min(due(1 / options_.compact_seconds), compactions_.done() + 1));
+    if (options_.compact_seconds > 0) {
+      compactions_.begin_until(due(1 / options_.compact_seconds), slowest().revision());
     }
+    for (Watcher& watcher : watchers_) watcher.resume();
     if (options_.report_seconds > 0 && now >= (reports_ + 1) * options_.report_seconds) {
       ++reports_;
       report(0);
@@ -160,20 +211,14 @@ class UpdateLoad {
     });
   }
 
-  std::string compaction() {
-    compacted_ = slowest().revision();
-    std::string out;
-    wire::append_number(1, compacted_, out);
-    return out;
-  }
-
   // The counts are totals. The latencies, first of the node leases, are those since the last
   // report.
   void report(std::uint64_t missed) {
     for (const Watcher& watcher : watchers_) missed += watcher.wrong_events();
     std::printf("all=%" PRIu64 " renewals=%" PRIu64 " failed=%" PRIu64 " missed=%" PRIu64,
-                updates_.succeeded(), renewals_.succeeded(), updates_.failed() + renewals_.failed(),
-                missed);
+                updates_.succeeded(), renewals_.succeeded(),
+                updates_.failed() + renewals_.failed() + compactions_.errors(), missed);
+    std::printf(" errors=%" PRIu64, updates_.errors() + renewals_.errors() + compactions_.errors());
     print_latencies("", lease_latencies_);
     if (options_.rate > 0) print_latencies("pod_", pod_latencies_);
     if (stalls_) std::printf(" stall=%.6f", stalls_->take_longest());
@@ -187,14 +232,13 @@ class UpdateLoad {
   Objects nodes_;
   Updates updates_;
   Updates renewals_;
-  Calls compactions_;
+  Compactions compactions_;
   std::deque<Watcher> watchers_;
   Steady::time_point begin_;
   std::vector<double> lease_latencies_;
   std::vector<double> pod_latencies_;
   std::optional<StallWatch> stalls_;
   std::uint64_t updates_due_ = 0;
-  std::uint64_t compacted_ = 0;
   int reports_ = 0;
 };
 
@@ -305,6 +349,8 @@ void add_pods(CLI::App& app, Run& run) {
   update->add_option("--compact-seconds", options->compact_seconds, "0: no compactions");
   update->add_option("--report-seconds", options->report_seconds, "0: one report at the end");
   update->add_flag("--watch-clock", options->watches_clock, "report the machine's own stalls");
+  update->add_flag("--expect-restarts", options->expects_restarts,
+                   "move to other members; print a line at the start, and report at SIGTERM");
   auto* list = add("list-pods", "list all pods in pages", list_pods);
   list->add_option("--seconds", options->seconds, "0: one list");
   list->add_option("--limit", options->limit, "pods of a page");

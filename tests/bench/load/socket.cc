@@ -35,7 +35,9 @@ int connect_to(std::string_view url) {
   address.sin_port = htons(static_cast<std::uint16_t>(std::atoi(endpoint.c_str() + colon + 1)));
   const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   if (fd < 0 || ::connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) != 0) {
-    give_up("connect: " + std::generic_category().message(errno));
+    const std::string why = std::generic_category().message(errno);
+    if (fd >= 0) ::close(fd);
+    throw SocketError{"connect: " + why};
   }
   const int on = 1;
   ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
@@ -64,7 +66,10 @@ void Socket::shake_hands() {
   SSL_set_ciphersuites(tls, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384");  // in Go's order
   SSL_set_mode(tls, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   SSL_set_fd(tls, descriptor_);
-  if (SSL_connect(tls) != 1) give_up("the TLS handshake failed");
+  if (SSL_connect(tls) != 1) {
+    ::close(descriptor_);  // no destructor follows a constructor that throws
+    throw SocketError{"the TLS handshake failed"};
+  }
   ::fcntl(descriptor_, F_SETFL, O_NONBLOCK);
   // From now on, one system call reads many records.
   SSL_set0_rbio(tls, BIO_new(BIO_s_mem()));
@@ -82,13 +87,13 @@ std::size_t Socket::send(std::string_view bytes) {
     if (taken >= 0) return static_cast<std::size_t>(taken);
     if (errno == EAGAIN) return 0;
   }
-  give_up("send: " + std::generic_category().message(errno));
+  throw SocketError{"send: " + std::generic_category().message(errno)};
 }
 
 std::size_t Socket::receive_raw(std::span<char> space) {
   const ssize_t got = ::recv(descriptor_, space.data(), space.size(), MSG_DONTWAIT);
   if (got < 0 && errno == EAGAIN) return 0;
-  if (got <= 0) give_up("the server has closed the connection");
+  if (got <= 0) throw SocketError{"the server has closed the connection"};
   return static_cast<std::size_t>(got);
 }
 
@@ -101,7 +106,7 @@ std::size_t Socket::receive(std::span<char> space) {
   std::size_t got = 0;
   if (SSL_read_ex(tls_.get(), space.data(), space.size(), &got) == 1) return got;
   if (SSL_get_error(tls_.get(), 0) == SSL_ERROR_WANT_READ) return 0;
-  give_up("the server has closed the connection");
+  throw SocketError{"the server has closed the connection"};
 }
 
 bool Socket::has_buffered() const {

@@ -1,15 +1,21 @@
-// A TCP connection of the load generator, with or without TLS. Any error ends the process.
+// A TCP connection of the load generator, with or without TLS. It throws SocketError if the
+// connection fails.
 #pragma once
 
 #include <cstddef>
 #include <memory>
 #include <span>
+#include <stdexcept>
 #include <string_view>
 #include <vector>
 
 struct ssl_st;
 
 namespace quorate::bench {
+
+struct SocketError : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
 
 class Socket {
  public:

@@ -37,26 +37,39 @@ Updates::Updates(Loop& loop, const std::string& endpoint, Objects& objects, Orde
     : objects_{objects},
       order_{order},
       clients_{std::min<std::size_t>(clients, objects.count())},
-      is_busy_(objects.count()) {
-  for (std::size_t i = 0; i < kConnections; ++i) pipes_.push_back(&loop.connect(endpoint, *this));
-}
+      balancer_{loop, endpoint, *this, kConnections},
+      is_busy_(objects.count()) {}
 
 void Updates::begin_until(std::uint64_t limit) {
-  while (begun_ < limit && flying_.size() < clients_) {
-    std::uint64_t object = order_ == Order::random ? rng_.below(objects_.count())
-                                                   : scattered(begun_, objects_.count());
-    while (is_busy_[object]) object = (object + 1) % objects_.count();
-    is_busy_[object] = true;
-    Pipe* pipe = pipes_[begun_ % pipes_.size()];
+  balancer_.redial();
+  while (!unaccepted_.empty() || (begun_ < limit && flying_.size() < clients_)) {
+    Pipe* pipe = balancer_.next();
+    if (pipe == nullptr) return;
+    const Update update = next_update();
+    const std::uint64_t object = update.object;
     const StreamNumber stream = pipe->call(
         kTxnMethod,
         guarded_put(objects_.key(object), objects_.revisions[object], objects_.next_value(object)));
-    flying_[{pipe, stream}] = {.number = begun_++, .object = object};
+    flying_[{pipe, stream}] = update;
   }
+}
+
+Updates::Update Updates::next_update() {
+  if (!unaccepted_.empty()) {
+    const Update update = unaccepted_.front();
+    unaccepted_.pop_front();
+    return update;
+  }
+  std::uint64_t object =
+      order_ == Order::random ? rng_.below(objects_.count()) : scattered(begun_, objects_.count());
+  while (is_busy_[object]) object = (object + 1) % objects_.count();
+  is_busy_[object] = true;
+  return {.number = begun_++, .object = object};
 }
 
 void Updates::on_message(Pipe& pipe, StreamNumber stream, std::string_view message) {
   Update& update = flying_.at({&pipe, stream});
+  update.has_response = true;
   update.has_succeeded = field_of(message, 2).value != 0;
   const std::string_view range = field_of(field_of(message, 3).bytes, 1).bytes;
   objects_.revisions[update.object] =
@@ -67,7 +80,12 @@ void Updates::on_end(Pipe& pipe, StreamNumber stream) {
   const Update update = flying_.extract({&pipe, stream}).mapped();
   is_busy_[update.object] = false;
   ++(update.has_succeeded ? succeeded_ : failed_);
+  if (!update.has_response) ++errors_;
   if (take_) take_(update.number);
+}
+
+void Updates::on_unaccepted(Pipe& pipe, StreamNumber stream) {
+  unaccepted_.push_back(flying_.extract({&pipe, stream}).mapped());
 }
 
 }  // namespace quorate::bench

@@ -5,14 +5,6 @@
 #include "tests/bench/load/requests.h"
 
 namespace quorate::bench {
-namespace {
-
-// Fields of a WatchResponse.
-constexpr std::uint32_t kCreated = 3;
-constexpr std::uint32_t kCanceled = 4;
-constexpr std::uint32_t kEvents = 11;
-
-}  // namespace
 
 Watches::Watches(Loop& loop, const std::string& endpoint, std::size_t connections,
                  std::size_t streams) {
@@ -28,17 +20,6 @@ void Watches::create(std::string_view key, std::string_view range_end) {
   etcdserverpb::WatchRequest request;
   request.mutable_create_request()->set_key(std::string{key});
   request.mutable_create_request()->set_range_end(std::string{range_end});
-  send(request.SerializeAsString());
-}
-
-void Watches::create_with_previous(std::string_view key, std::string_view range_end,
-                                   std::uint64_t revision) {
-  etcdserverpb::WatchRequest request;
-  auto& create = *request.mutable_create_request();
-  create.set_key(std::string{key});
-  create.set_range_end(std::string{range_end});
-  create.set_start_revision(static_cast<std::int64_t>(revision));
-  create.set_prev_kv(true);
   send(request.SerializeAsString());
 }
 

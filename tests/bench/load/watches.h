@@ -12,6 +12,11 @@
 
 namespace quorate::bench {
 
+// Fields of a WatchResponse.
+inline constexpr std::uint32_t kCreated = 3;
+inline constexpr std::uint32_t kCanceled = 4;
+inline constexpr std::uint32_t kEvents = 11;
+
 class Watches final : public Listener {
  public:
   // Opens the streams and spreads them over the connections.
@@ -19,9 +24,6 @@ class Watches final : public Listener {
 
   // Creates a watch on the next stream, round-robin. An empty `range_end` watches one key.
   void create(std::string_view key, std::string_view range_end = {});
-  // The events begin at `revision`, and have the previous values.
-  void create_with_previous(std::string_view key, std::string_view range_end,
-                            std::uint64_t revision);
   // Sets a callback that receives each event in encoded form.
   void on_event(std::function<void(std::string_view)> take) { take_ = std::move(take); }
 

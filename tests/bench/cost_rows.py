@@ -6,17 +6,19 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from kv_steps import p99_sample
-from pod_rows import FIXED_RATE, USUAL
+from pod_rows import FIXED_RATE, USUAL, Pods
 from results import OVERLOADED, Sample
 from scenario import Bench, Outcome, Scenario, Step
-from servers import TIMEOUT, Cluster, Failure
+from servers import TIMEOUT, Cluster, Failure, Member
 
 SECTION = "cost of Kubernetes' load"
 CADENCE_SECTION = "real cadence"
 LISTED = "CPU time for a listed pod"
 WRITTEN = "bytes written for each byte of a new pod"
-RESTART = "steady load: a restarted follower serves"
-DOWN_SECONDS = 10  # so the follower misses a compaction
+ROLLING = "rolling restart"
+ROLLING_PODS = Pods.of(gigabytes=0.6)
+DOWN_SECONDS = 15
+UP_SECONDS = 2  # from when a member serves until the next one stops
 # The members have settled if the device gets less than SETTLED_BYTES in SETTLED_SECONDS. That is
 # longer than a backend may lag behind its WAL.
 SETTLED_BYTES, SETTLED_SECONDS = 200_000, 3
@@ -106,27 +108,50 @@ def age(bench: Bench) -> None:
                f"--compact-seconds={2 * bench.effort.time}")
 
 
-def measure_restart(bench: Bench) -> Iterator[Sample]:
-    """Times a follower from its start until it serves a linearizable read. Meanwhile the other two
-    members take the steady load."""
+def snapshots_received(member: Member) -> float:
+    """Since the member's last start."""
+    return member.metric("etcd_network_snapshot_receive_success") or 0
+
+
+def restart_in_turn(bench: Bench) -> tuple[float, float]:
+    """Returns the longest time from a start to a linearizable read, and the number of snapshots.
+    The leader goes last, so that each run has one change of the leader."""
     members, leader = bench.cluster.members, bench.cluster.leader()
-    follower = next(each for each in members if each is not leader)
-    command = bench.load_command("update-pods", *USUAL.flags(bench), *STEADY.flags(bench),
-                                 f"--seconds={TIMEOUT}",
-                                 members=[each for each in members if each is not follower])
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as load:
+    slowest, snapshots = 0.0, -sum(map(snapshots_received, members))
+    time.sleep(UP_SECONDS * bench.effort.time)
+    for member in sorted(members, key=lambda each: each is leader):
+        snapshots += snapshots_received(member)
+        member.stop()
+        time.sleep(DOWN_SECONDS * bench.effort.time)
+        begun = time.monotonic()
+        member.spawn_in(members)
+        member.await_ready()
+        slowest = max(slowest, time.monotonic() - begun)
+        time.sleep(UP_SECONDS * bench.effort.time)
+    return slowest, snapshots + sum(map(snapshots_received, members))
+
+
+def measure_rolling_restart(bench: Bench) -> Iterator[Sample]:
+    command = bench.load_command("update-pods", *ROLLING_PODS.flags(bench), *STEADY.flags(bench),
+                                 f"--seconds={TIMEOUT}", "--expect-restarts")
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as load:
         try:
-            follower.stop()
-            time.sleep(DOWN_SECONDS * bench.effort.time)
-            begun = time.monotonic()
-            follower.spawn_in(members)
-            follower.await_ready()
-            took = time.monotonic() - begun
-            if load.poll() is not None:
-                raise Failure(f"the load ended with status {load.returncode}")
+            if not load.stdout.readline():
+                raise Failure("the load did not begin")
+            slowest, snapshots = restart_in_turn(bench)
+            load.terminate()
+            got = Outcome(load.communicate(timeout=TIMEOUT)[0], 0, 0, "")
         finally:
             load.kill()
-    yield Sample(RESTART, took, "s")
+    if load.returncode != 0:
+        raise Failure(f"the load ended with status {load.returncode}")
+    # An update that takes effect despite its error also fails the object's next comparison.
+    if got["missed"] or got["failed"] > 2 * got["errors"]:
+        raise Failure(f"comparisons failed, or watchers missed events: {got.output}")
+    yield Sample(f"{ROLLING}: slowest member serves", slowest, "s")
+    yield Sample(f"{ROLLING}: slowest write", max(got["max"], got["pod_max"]) * 1e3, "ms")
+    yield Sample(f"{ROLLING}: snapshots sent", snapshots, "count")
+    yield Sample(f"{ROLLING}: failed requests", got["errors"], "count")
 
 
 def measure_written(bench: Bench) -> Iterator[Sample]:
@@ -146,8 +171,8 @@ SCENARIOS = [
              repetitions=3, has_tls=True, budget_seconds=490),
     Scenario(SECTION, 3, [Step(f"{HALF_STEADY.name}: pod update", HALF_STEADY.measure_latency)],
              age, repetitions=3, has_tls=True, budget_seconds=170),
-    Scenario(SECTION, 3, [Step(RESTART, measure_restart)], age, repetitions=3, has_tls=True,
-             budget_seconds=130),
+    Scenario(SECTION, 3, [Step(ROLLING, measure_rolling_restart)], ROLLING_PODS.create,
+             repetitions=2, has_tls=True, budget_seconds=330),
     # The first step that runs creates the pods.
     Scenario(SECTION, 3, [Step(WRITTEN, measure_written), Step(LISTED, measure_lists)],
              repetitions=2, is_fresh=True, has_tls=True, budget_seconds=60),

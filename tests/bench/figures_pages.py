@@ -33,7 +33,7 @@ OWN_MARKERS = {**dict.fromkeys(COST_SECTIONS, "costs"), **dict.fromkeys(SIZE_SEC
                defrag_rows.SECTION: "defrag", server_rows.V2_SECTION: "v2",
                command_rows.SECTION: "commands"}
 # A clear loss, in a table with a verdict or in the table of sizes.
-LOSS = re.compile(r"× worse \||\(0\.\d×\)")
+LOSS = re.compile(r" worse \||\(0\.\d×\)")
 
 MARKS = {SATURATED: "†", OVERLOADED: "‡", STALLED: "§"}
 FOOTNOTES = {
@@ -50,6 +50,17 @@ def cell_of(row: Row, contender: str) -> str:
     return f"{median_with_spread(row.values[contender])} {marks}".rstrip()
 
 
+def verdict_of(row: Row, contenders: list[str]) -> str:
+    """A count of zero gives no ratio, but still wins against a server that never reaches zero."""
+    old, new = (row.values.get(name) for name in contenders)
+    if row.unit == "count" and old and new:
+        if max(old) == 0 < min(new):
+            return "worse"
+        if max(new) == 0 < min(old):
+            return "better"
+    return str(comparison_of(row, contenders) or "")
+
+
 def table_of(section: str, rows: list[Row], contenders: list[str]) -> str:
     old, new = contenders
     lines = [f"| {section} | unit | {old} | {new} | {new} is | runs |",
@@ -57,7 +68,7 @@ def table_of(section: str, rows: list[Row], contenders: list[str]) -> str:
     for row in rows:
         runs = min(len(values) for values in row.values.values())
         lines.append(f"| {row.name} | {row.unit} | {cell_of(row, old)} | {cell_of(row, new)} | "
-                     f"{comparison_of(row, contenders) or ''} | {runs} |")
+                     f"{verdict_of(row, contenders)} | {runs} |")
     return "\n".join(lines)
 
 

@@ -132,6 +132,17 @@ class Reports(unittest.TestCase):
         self.assertRegex(headlines("", tables_of(results) + sizes),
                          r"etcd is ahead in these: \*slower\*; \*fewer\*\.\n$")
 
+    def test_a_count_of_zero_has_a_verdict_but_no_ratio(self):
+        results = add(empty(), "none", "count", [0, 0], [0, 0])
+        add(results, "won", "count", [3, 3], [0, 0])
+        add(results, "lost", "count", [0, 0], [1, 1])
+        add(results, "unclear", "count", [0, 0], [0, 2])
+        add(results, HEADLINES[0], "/s", [1], [2])
+        verdicts = [line.split("|")[5].strip() for line in tables_of(results).splitlines()[2:]]
+        self.assertEqual(verdicts, ["", "better", "worse", "", "2.0× better"])
+        self.assertIn("etcd is ahead in these: *lost*.", readme_of(results))
+        self.assertIn("unclear", chart_of(results))
+
     def test_each_published_row_stands_in_one_table(self):
         results = add(empty(), HEADLINES[0], "/s", [1], [2])
         add(results, "get", "ms", [1], [2], section=command_rows.SECTION)

@@ -10,6 +10,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/ssl/error.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/write.hpp>
@@ -18,6 +19,7 @@
 
 #include "common/dial/dialer.h"
 #include "common/dial/step_error.h"
+#include "common/sys/transfer_slice.h"
 #include "common/tls/handshake.h"
 
 namespace quorate::dial {
@@ -29,6 +31,8 @@ using StreamProtocol = asio::generic::stream_protocol;
 namespace {
 
 constexpr std::size_t kReadBytes = std::size_t{64} * 1024;
+// TLS records are collected up to this size, and then sent together.
+constexpr std::size_t kEncryptedBytes = std::size_t{64} * 1024;
 
 Error io_error(const char* step, const error_code& error,
                ConnectFailure otherwise = ConnectFailure::none) {
@@ -78,6 +82,42 @@ Result<SocketAddress> unix_address(const std::string& path) {
   return SocketAddress{&address, static_cast<socklen_t>(sizeof address)};
 }
 
+// The layer between Asio's TLS stream and its socket. The handshake uses the asynchronous
+// operations, which go to the socket. After it, the TLS stream only converts bytes in memory, and
+// Stream::State reads and writes the socket. Asio itself would move one record in each event of the
+// loop.
+struct RecordLayer {
+  using lowest_layer_type = StreamProtocol::socket::lowest_layer_type;
+  using executor_type = StreamProtocol::socket::executor_type;
+
+  lowest_layer_type& lowest_layer() { return socket.lowest_layer(); }
+  executor_type get_executor() { return socket.get_executor(); }
+
+  void async_read_some(const auto& buffers, auto handler) {
+    socket.async_read_some(buffers, std::move(handler));
+  }
+  void async_write_some(const auto& buffers, auto handler) {
+    socket.async_write_some(buffers, std::move(handler));
+  }
+
+  std::size_t read_some(asio::mutable_buffer buffer, error_code& error) {
+    const std::size_t size = received.copy(static_cast<char*>(buffer.data()), buffer.size());
+    received.remove_prefix(size);
+    error.clear();
+    if (size == 0) error = asio::error::would_block;
+    return size;
+  }
+  std::size_t write_some(asio::const_buffer buffer, error_code& error) {
+    unsent.append(static_cast<const char*>(buffer.data()), buffer.size());
+    error.clear();
+    return buffer.size();
+  }
+
+  StreamProtocol::socket& socket;
+  std::string_view received{};  // from the socket; empty between the stream's reads
+  std::string unsent{};         // for the socket
+};
+
 }  // namespace
 
 // Each pending operation keeps the state alive, and returns at once if the stream is closed.
@@ -100,9 +140,16 @@ struct Stream::State : std::enable_shared_from_this<State> {
   tls::Verifier verifier;
   Status verified;  // about the server's certificates
   StreamProtocol::socket socket;
-  std::optional<asio::ssl::stream<StreamProtocol::socket&>> tls;
+  RecordLayer records{socket};
+  std::optional<asio::ssl::stream<RecordLayer&>> tls;
   std::array<char, kReadBytes> input{};
-  std::string output;  // being written
+  std::string output;            // being written
+  std::string_view output_rest;  // not yet encrypted or sent
+  error_code write_error;        // of the last send; would_block if the socket is full
+  TransferSlice read_slice;
+  TransferSlice write_slice;
+  bool is_writing = false;     // `written` is due
+  bool is_in_written = false;  // that event is running
   bool is_closed = false;
 
   // ---- Finding and connecting
@@ -199,7 +246,7 @@ struct Stream::State : std::enable_shared_from_this<State> {
 
   void shake_hands() {
     awaited = {"TLS handshake", ConnectFailure::handshake};
-    tls.emplace(socket, *options.tls);
+    tls.emplace(records, *options.tls);
     verifier = {{tls::Role::server, options.server_name},
                 [this](SSL& /*connection*/, tls::Verification& result) { review(result); }};
     tls::set_verifier(*tls->native_handle(), verifier);
@@ -214,53 +261,128 @@ struct Stream::State : std::enable_shared_from_this<State> {
   void on_open() {
     awaited = {};
     const auto self = shared_from_this();  // the event may destroy the stream
+    socket.non_blocking(true, write_error);
     events.opened();
+    if (tls) decrypt({});  // the handshake's last read may have brought more
     if (!is_closed) read();
   }
 
-  // ---- Reading and writing
-
-  template <class Operation>
-  void on_stream(Operation operation) {
-    if (tls) {
-      operation(*tls);
-    } else {
-      operation(socket);
-    }
-  }
+  // ---- Reading
 
   void read() {
-    on_stream([this](auto& stream) {
-      stream.async_read_some(asio::buffer(input), [self = shared_from_this()](
-                                                      const error_code& error, std::size_t size) {
-        if (!self->is_closed) self->on_read(error, size);
-      });
-    });
+    socket.async_read_some(asio::buffer(input),
+                           [self = shared_from_this()](const error_code& error, std::size_t size) {
+                             if (!self->is_closed) self->on_read(error, size);
+                           });
   }
 
-  void on_read(const error_code& error, std::size_t size) {
-    if (error == asio::error::eof || error == asio::ssl::error::stream_truncated) {
-      close();
-      events.ended();
-    } else if (error) {
-      fail(io_error("error reading from server", error, read_failure(error)));
-    } else {
-      events.received({input.data(), size});
-      if (!is_closed) read();
+  void on_read(error_code error, std::size_t size) {
+    read_slice.begin();
+    while (!error) {
+      tls ? decrypt({input.data(), size}) : events.received({input.data(), size});
+      if (is_closed) return;
+      if (size < input.size()) return read();
+      read_slice.spend(size);
+      if (read_slice.left() == 0) {
+        read_slice.give_way();
+        return read();
+      }
+      size = socket.read_some(asio::buffer(input), error);
     }
+    error == asio::error::would_block ? read() : end_input(error);
   }
+
+  void decrypt(std::string_view bytes) {
+    records.received = bytes;
+    std::array<char, SSL3_RT_MAX_PLAIN_LENGTH> plain;
+    error_code error;
+    while (!is_closed && !error) {
+      const std::size_t size = tls->read_some(asio::buffer(plain), error);
+      if (size > 0) events.received({plain.data(), size});
+    }
+    if (is_closed) return;
+    // TLS may respond by itself, as with an alert.
+    if (!is_writing && !records.unsent.empty()) send();
+    if (error != asio::error::would_block) end_input(error);
+  }
+
+  void end_input(const error_code& error) {
+    if (error != asio::error::eof && error != asio::ssl::error::stream_truncated) {
+      return fail(io_error("error reading from server", error, read_failure(error)));
+    }
+    close();
+    events.ended();
+  }
+
+  // ---- Writing
 
   void write(std::string& bytes) {
     std::swap(output, bytes);
     bytes.clear();
-    on_stream([this](auto& stream) {
-      asio::async_write(stream, asio::buffer(output),
-                        [self = shared_from_this()](const error_code& error, std::size_t) {
-                          if (self->is_closed) return;
-                          error ? self->fail(io_error("error writing to server", error))
-                                : self->events.written();
-                        });
-    });
+    output_rest = output;
+    is_writing = true;
+    if (is_in_written) return send();
+    write_slice.begin();
+    send();
+    write_later();
+  }
+
+  // Sends as much as the socket and the slice allow.
+  void send() {
+    write_error.clear();
+    while (!write_error && has_unsent() && write_slice.left() > 0) {
+      if (tls && records.unsent.empty()) encrypt();
+      const std::string_view bytes = tls ? records.unsent : output_rest;
+      if (bytes.empty()) return;
+      const auto size = socket.write_some(asio::buffer(bytes, write_slice.left()), write_error);
+      write_slice.spend(size);
+      if (tls) {
+        records.unsent.erase(0, size);
+      } else {
+        output_rest.remove_prefix(size);
+      }
+    }
+  }
+
+  void encrypt() {
+    while (!write_error && !output_rest.empty() && records.unsent.size() < kEncryptedBytes) {
+      output_rest.remove_prefix(tls->write_some(asio::buffer(output_rest), write_error));
+    }
+  }
+
+  [[nodiscard]] bool has_unsent() const { return !output_rest.empty() || !records.unsent.empty(); }
+
+  // A failure is also reported later, so that a read can first find the server's TLS alert.
+  void write_later() {
+    auto go_on = [self = shared_from_this()](const error_code& error = {}) {
+      if (self->is_closed) return;
+      if (error) self->write_error = error;
+      self->write_on();
+    };
+    if (write_error == asio::error::would_block) {
+      socket.async_wait(StreamProtocol::socket::wait_write, std::move(go_on));
+    } else {
+      write_slice.give_way();
+      asio::post(loop.context(), std::move(go_on));
+    }
+  }
+
+  // A user that writes again from `written` goes on in the same event, until the slice is spent.
+  void write_on() {
+    if (write_error && write_error != asio::error::would_block) {
+      return fail(io_error("error writing to server", write_error));
+    }
+    write_slice.begin();
+    send();
+    while (!write_error && !has_unsent()) {
+      is_writing = false;
+      is_in_written = true;
+      events.written();
+      is_in_written = false;
+      if (is_closed || !is_writing) return;
+      if (write_slice.left() == 0) break;
+    }
+    write_later();
   }
 
   // ---- Closing

@@ -22,6 +22,8 @@ class TransportUser {
   // certificate, else empty.
   virtual void on_secured(std::string /*common_name*/) {}
   [[nodiscard]] virtual bool wants_short_read() const { return false; }
+  // True within a long body, whose bytes cost little to handle. One event may then read many times.
+  [[nodiscard]] virtual bool is_reading_bulk() const { return false; }
   virtual void on_bytes(std::string_view bytes) = 0;  // views end with the call
   virtual void on_writable() = 0;                     // write() takes more again
   // The client sends no more, but may still read.

@@ -32,7 +32,7 @@ class OutgoingSnapshot {
   // The size of the database file: see peer/handlers/snapshot_handler.h.
   [[nodiscard]] virtual std::uint64_t bytes() const = 0;
   // Reads the next chunk, which is never empty before the end. Requires: the previous call has
-  // called back.
+  // called back. It may call back at once.
   virtual void next(Callback<void(Result<std::string>)> done) = 0;
   // The receiver has found the snapshot corrupt.
   virtual void rejected(const Error& /*error*/) {}

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <deque>
 #include <mutex>
+#include <optional>
 #include <utility>
 
 #include "common/callback.h"
@@ -52,10 +53,14 @@ class BoundedQueue {
       consumer_ = std::move(consumer);
       return;
     }
-    consumer(std::move(items_.front()));
-    items_.pop_front();
-    // Wake the producer only when the queue is half empty, so that it wakes less often.
-    if (items_.size() == items_max_ / 2) has_capacity_.notify_one();
+    consumer(pop());
+  }
+
+  // Returns the next item, if there is one.
+  [[nodiscard]] std::optional<Item> try_take() {
+    const std::lock_guard lock{mutex_};
+    if (items_.empty()) return std::nullopt;
+    return pop();
   }
 
   // The consumer wants no more items. Ensures: a push that delivered an item has left the queue.
@@ -68,6 +73,14 @@ class BoundedQueue {
   }
 
  private:
+  Item pop() {
+    Item item = std::move(items_.front());
+    items_.pop_front();
+    // Wake the producer only when the queue is half empty, so that it wakes less often.
+    if (items_.size() == items_max_ / 2) has_capacity_.notify_one();
+    return item;
+  }
+
   const std::size_t items_max_;
   std::mutex mutex_;  // guards what follows
   std::condition_variable has_capacity_;

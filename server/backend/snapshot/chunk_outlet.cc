@@ -91,6 +91,7 @@ Status ChunkOutlet::finish(std::size_t chunk_bytes) {
 }
 
 void ChunkOutlet::take(Callback<void(Result<Chunk>)> done) {
+  if (auto chunk = queue_.try_take()) return done(*std::move(chunk));
   queue_.take([this, done = std::move(done)](Result<Chunk> chunk) mutable {
     executor_.post(
         [chunk = std::move(chunk), done = std::move(done)]() mutable { done(std::move(chunk)); });

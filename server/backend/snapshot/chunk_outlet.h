@@ -57,7 +57,8 @@ class ChunkOutlet {
 
   // ---- The consumer
 
-  // Calls `done` on the consumer's executor with the next chunk. Requires: no call is pending.
+  // Calls `done` with the next chunk: at once if it is ready, else on the consumer's executor. So a
+  // busy loop is not limited to one chunk in each turn. Requires: no call is pending.
   void take(Callback<void(Result<Chunk>)> done);
   // The consumer wants no more chunks.
   void close() { queue_.close(); }

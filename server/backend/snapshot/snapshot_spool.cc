@@ -11,9 +11,7 @@ namespace {
 
 using std::chrono::steady_clock;
 
-// The main thread takes one chunk in each turn of its loop. Busy clients make the turns long, and
-// so slow the snapshot down. Larger chunks would take more disk bandwidth from those clients;
-// smaller chunks cost more wake-ups.
+// Smaller chunks cost more wake-ups, and larger ones more memory in the outlet's queue.
 constexpr std::size_t kChunkBytes = 128 * 1024;
 
 class DisposedSpool final : public replica::SnapshotStream {

@@ -6,12 +6,12 @@
 #include <chrono>
 #include <linux/sock_diag.h>
 #include <linux/sockios.h>
-#include <optional>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <utility>
 
 #include "common/sys/blocking_call.h"
+#include "common/sys/transfer_slice.h"
 #include "server/net/loop/loop.h"
 #include "server/net/loop/timer_wheel.h"
 
@@ -70,38 +70,6 @@ class BufferGauge {
   Timer next_look_;
 };
 
-// Limits what a connection sends at a stretch. A socket takes megabytes, and each step of every
-// other request would wait while they are encrypted and copied.
-//
-// A busy loop makes much output in each turn, such as entries for a follower. So after giving way,
-// a connection may send for about half as long as it has waited.
-class SendingSlice {
- public:
-  [[nodiscard]] std::size_t left(std::uint64_t event) {
-    if (std::exchange(event_, event) != event) left_ = std::exchange(next_, kBytesMin);
-    return left_;
-  }
-  void sent(std::size_t bytes) { left_ -= bytes; }
-  void give_way() { gave_way_ = std::chrono::steady_clock::now(); }
-  void resume() {
-    if (!gave_way_) return;
-    const auto waited = std::min(std::chrono::steady_clock::now() - *gave_way_, kWaitMax);
-    gave_way_.reset();
-    next_ = std::max(kBytesMin, static_cast<std::size_t>(waited / (2 * kTimePerByte)));
-  }
-
- private:
-  using Duration = std::chrono::steady_clock::duration;
-  static constexpr std::size_t kBytesMin = std::size_t{256} << 10;
-  static constexpr Duration kTimePerByte = std::chrono::nanoseconds{1};  // with TLS (measured)
-  static constexpr Duration kWaitMax = std::chrono::seconds{1};
-
-  std::uint64_t event_ = 0;  // of the loop
-  std::size_t left_ = kBytesMin;
-  std::size_t next_ = kBytesMin;
-  std::optional<std::chrono::steady_clock::time_point> gave_way_;
-};
-
 // The state that the transport shares with its handlers, which may run after the transport is gone.
 class SocketLine final : public std::enable_shared_from_this<SocketLine> {
  public:
@@ -127,11 +95,12 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine> {
 
   std::size_t write(std::string_view bytes) {
     if (is_output_blocked_ || is_closing_ || !socket_.is_open()) return 0;
-    const Wire::Outcome done = wire_->write(bytes.substr(0, slice_.left(loop_.events())));
-    slice_.sent(done.bytes);
+    if (std::exchange(write_event_, loop_.events()) != loop_.events()) write_slice_.begin();
+    const Wire::Outcome done = wire_->write(bytes.substr(0, write_slice_.left()));
+    write_slice_.spend(done.bytes);
     buffers_.moved(done.bytes);
     if (done.stop == Stop::nothing && done.bytes < bytes.size()) {
-      slice_.give_way();
+      write_slice_.give_way();
       await_capacity(Stop::no_capacity);
     }
     if (is_temporary(done.stop)) await_capacity(done.stop);
@@ -218,17 +187,35 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine> {
     is_reading_ = false;
     if (is_closing_) return discard();
     if (is_paused_) return;
-    auto scratch = loop_.scratch();
-    if (user_->wants_short_read()) scratch = scratch.first(kShortReadBytes);
-    const Wire::Outcome got = wire_->read(scratch);
-    buffers_.moved(got.bytes);
-    if (got.bytes > 0) user_->on_bytes({scratch.data(), got.bytes});
+    const Wire::Outcome got = user_->is_reading_bulk() ? read_bulk() : read_once();
     if (!is_used()) return;
     if (is_temporary(got.stop)) return await_input(got.stop);
     if (got.stop == Stop::nothing) return read_later();
     if (got.stop == Stop::failure) return closed(got.error);
     is_input_ended_ = true;
     is_closing_ ? closed({}) : user_->on_input_end();
+  }
+
+  Wire::Outcome read_once() {
+    auto scratch = loop_.scratch();
+    if (user_->wants_short_read()) scratch = scratch.first(kShortReadBytes);
+    const Wire::Outcome got = wire_->read(scratch);
+    buffers_.moved(got.bytes);
+    if (got.bytes > 0) user_->on_bytes({scratch.data(), got.bytes});
+    return got;
+  }
+
+  Wire::Outcome read_bulk() {
+    read_slice_.begin();
+    while (true) {
+      const Wire::Outcome got = read_once();
+      read_slice_.spend(got.bytes);
+      const bool goes_on = got.stop == Stop::nothing && is_used() && !is_paused_ && !is_closing_;
+      if (!goes_on || !user_->is_reading_bulk()) return got;
+      if (read_slice_.left() > 0) continue;
+      read_slice_.give_way();
+      return got;
+    }
   }
 
   // Input to a closed socket causes a reset, and the client's system then drops the output that the
@@ -250,7 +237,6 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine> {
   }
   void on_capacity() {
     is_output_blocked_ = false;
-    slice_.resume();
     if (is_closing_) return end_output();
     const Wire::Outcome done = wire_->write({});
     if (is_temporary(done.stop)) return await_capacity(done.stop);
@@ -289,7 +275,9 @@ class SocketLine final : public std::enable_shared_from_this<SocketLine> {
   Loop& loop_;
   Executor* worker_;
   BufferGauge buffers_;
-  SendingSlice slice_;
+  TransferSlice read_slice_;
+  TransferSlice write_slice_;
+  std::uint64_t write_event_ = 0;  // the loop's event in which `write_slice_` began
   std::unique_ptr<BlockingCall<void>> slow_step_;
   TransportUser* user_ = nullptr;   // null while nothing may be reported
   bool is_reading_ = false;         // read() will be called

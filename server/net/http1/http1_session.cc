@@ -73,6 +73,9 @@ class Http1Session final : public Session, public Http1Events {
   [[nodiscard]] bool wants_short_read() const override {
     return is_raw() ? holder_->account().is_input_full() : holder_->must_await_turn();
   }
+  [[nodiscard]] bool is_reading_bulk() const override {
+    return body_bytes_ > kBulkBodyBytes && !parser_.is_done();
+  }
   void on_bytes(std::string_view bytes) override {
     if (is_over()) return;
     if (input_.empty()) {
@@ -109,7 +112,7 @@ class Http1Session final : public Session, public Http1Events {
     send_output();
     if (is_backlogged_ && unsent() < Exchange::kBacklogBytes) {
       is_backlogged_ = false;
-      if (responder_ != nullptr) responder_->on_writable();
+      if (const ResponderPtr responder = responder_) responder->on_writable();
     }
     if (is_over()) return;
     if (!input_.empty() && !is_held()) consume_input();
@@ -173,6 +176,7 @@ class Http1Session final : public Session, public Http1Events {
   }
   void on_body(std::string_view chunk) override {
     holder_->received(chunk.size());
+    body_bytes_ += chunk.size();
     stalls_.input.moved();
     const ResponderPtr responder = responder_;
     if (responder != nullptr) return responder->on_body(chunk);
@@ -291,6 +295,8 @@ class Http1Session final : public Session, public Http1Events {
   static constexpr std::size_t kConnectionBytes = 8 * 1024;
   static constexpr std::size_t kAheadBytesMax = 64 * 1024;
   static constexpr std::size_t kDiscardBytesMax = 256 * 1024;
+  // A longer body is a snapshot, or a rare request above the default limit.
+  static constexpr std::size_t kBulkBodyBytes = std::size_t{2} << 20;
   // Some clients close their side together with the request, and then read the response.
   static constexpr std::chrono::milliseconds kAbandonedAfter{100};
 
@@ -380,6 +386,7 @@ class Http1Session final : public Session, public Http1Events {
     }
     request_ = RequestState::idle;
     response_ = ResponseState::pending;
+    body_bytes_ = 0;
     discarded_ = 0;
     has_body_timeout_ = false;
     parser_.next_request();
@@ -490,7 +497,8 @@ class Http1Session final : public Session, public Http1Events {
   std::string head_;                              // of the last response; its memory is used again
   boost::intrusive_ptr<Http1Exchange> exchange_;  // null between requests
   ResponderPtr responder_;
-  std::size_t discarded_ = 0;  // bytes of a body that arrived after its response
+  std::size_t body_bytes_ = 0;  // of the present request, so far
+  std::size_t discarded_ = 0;   // bytes of a body that arrived after its response
   Timer timer_;
   std::optional<std::chrono::nanoseconds> timeout_to_arm_;  // once the parser returns
   std::size_t upload_mark_ = 0;                             // when the body's timeout began

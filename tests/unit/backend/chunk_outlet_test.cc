@@ -63,6 +63,20 @@ struct SlowTransfer {
   ChunkOutlet outlet;
 };
 
+TEST_CASE("a chunk that is ready does not wait for the consumer's loop") {
+  const TempDir dir;
+  EventLoop loop;
+  ChunkOutlet outlet{dir.path(), loop};
+  outlet.begin(4);
+  REQUIRE(outlet.add("ab"));
+  REQUIRE(outlet.add("cd"));
+  std::string taken;
+  for (const char* expected : {"ab", "abcd"}) {
+    outlet.take([&](const Result<ChunkOutlet::Chunk>& chunk) { taken += chunk->bytes; });
+    REQUIRE(taken == expected);
+  }
+}
+
 TEST_CASE("a slow receiver gets the whole image although the disk has no space for a copy") {
   for (const std::uint64_t space : {0U, 5000U}) {
     const SlowTransfer transfer{space, space};

@@ -26,6 +26,7 @@ test(
     'rotating_file_test.cc',
     'text_encoding_test.cc',
     'thread_priority_test.cc',
+    'transfer_slice_test.cc',
     'url_test.cc',
     'utf8_test.cc',
     'wire_fields_test.cc',

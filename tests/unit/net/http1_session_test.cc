@@ -161,6 +161,17 @@ TEST_CASE("while the input is full, reads are short unless an upload is under wa
   CHECK_FALSE(f.session->wants_short_read());
 }
 
+TEST_CASE("only the rest of a body that is longer than any usual request is read in bulk") {
+  Fixture f;
+  const std::string part(1'500'000, 'a');
+  f.hear("POST /later HTTP/1.1\r\nHost: h\r\nContent-Length: 4500000\r\n\r\n" + part);
+  CHECK_FALSE(f.session->is_reading_bulk());
+  f.hear(part);
+  CHECK(f.session->is_reading_bulk());
+  f.hear(part);
+  CHECK_FALSE(f.session->is_reading_bulk());
+}
+
 TEST_CASE("a request that is cut off while it is served is cancelled") {
   Fixture f;
   f.hear(

@@ -8,6 +8,7 @@
 #include <doctest/doctest.h>
 
 #include "common/fs/descriptor.h"
+#include "common/sys/transfer_slice.h"
 #include "server/net/loop/loop.h"
 #include "server/net/loop/timer_wheel.h"
 
@@ -54,6 +55,43 @@ TEST_CASE("a long response gives way to other work, although the socket would ta
   });
   loop.run();
   CHECK((received == response));
+}
+
+struct CountingReader final : TransportUser {
+  [[nodiscard]] bool is_reading_bulk() const override { return is_bulk; }
+  void on_bytes(std::string_view bytes) override { received(bytes.size()); }
+  void on_writable() override {}
+  void on_closed(const std::string& why) override { FAIL_CHECK("closed: " << why); }
+
+  bool is_bulk = false;
+  std::function<void(std::size_t)> received;
+};
+
+TEST_CASE("a long body is read in slices, and other input one buffer at a time") {
+  for (const bool is_bulk : {false, true}) {
+    Loop loop;
+    TimerWheel timers;
+    std::array<int, 2> ends{};
+    REQUIRE(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, ends.data()) == 0);
+    const Descriptor client{ends[1]};
+    const auto transport = make_transport({loop.context(), {AF_UNIX, 0}, ends[0]},
+                                          make_plain_wire(ends[0]), loop, timers, nullptr);
+    // The client replaces what was read, so the socket never runs empty.
+    const std::string buffer(loop.scratch().size(), 'a');
+    const auto send = [&] { REQUIRE(::send(client.get(), buffer.data(), buffer.size(), 0) > 0); };
+    std::size_t bytes_of_first_event = 0;
+    CountingReader reader;
+    reader.is_bulk = is_bulk;
+    reader.received = [&](std::size_t bytes) {
+      bytes_of_first_event += bytes;
+      send();
+      loop.stop();
+    };
+    send();
+    transport->start(reader);
+    loop.run();
+    CHECK(bytes_of_first_event == (is_bulk ? TransferSlice::kBytesMin : buffer.size()));
+  }
 }
 
 }  // namespace

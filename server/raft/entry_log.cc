@@ -64,13 +64,14 @@ std::size_t EntryLog::count_known(std::span<const Entry> entries) const {
 
 // Terms never decrease along a log, so the entries that are not newer than `term` are a prefix.
 EntryLog::Place EntryLog::last_possible_match(Index index, Term term) const {
-  if (index < start_index_ || index > last_index()) return {index, Term{}};
-  if (start_term_ > term) return {start_index_ == Index{} ? Index{} : start_index_.prev(), Term{}};
+  if (index > last_index()) return {index, Term{}};
   const auto newer = std::ranges::upper_bound(entries_, term, {}, &Entry::term);
-  const Index last_older{start_index_.value() +
-                         static_cast<std::uint64_t>(newer - entries_.begin())};
-  const Index found = std::min(index, last_older);
-  return {found, term_of(found).value()};
+  const Index first_newer =
+      start_term_ > term
+          ? stored_.first_after(term).value_or(start_index_)
+          : Index{first_index().value() + static_cast<std::uint64_t>(newer - entries_.begin())};
+  const Index found = std::min(index, std::max(first_newer, Index{1}).prev());
+  return {found, term_of(found).value_or(Term{})};
 }
 
 std::vector<Entry> EntryLog::slice(Index first, Index last, std::size_t bytes_max) const {

@@ -57,7 +57,7 @@ class EntryLog {
 
   // Another log has an entry with this index and term. last_possible_match() returns the last
   // position at which both logs could agree: the highest one at or before `index` whose term is not
-  // newer. The returned term is 0 if this log does not know it.
+  // newer. The returned term is 0 if that entry is not in memory.
   struct Place {
     Index index;
     Term term;

@@ -26,6 +26,11 @@ class StoredTerms {
   [[nodiscard]] std::optional<Index> first() const {
     return runs_.empty() ? std::nullopt : std::optional{runs_.front().first};
   }
+  // The first entry of a later term.
+  [[nodiscard]] std::optional<Index> first_after(Term term) const {
+    const auto found = std::ranges::upper_bound(runs_, term, {}, &Run::term);
+    return found == runs_.end() ? std::nullopt : std::optional{found->first};
+  }
 
   // Requires: no later index was added. After a gap, call forget_before(index).
   void add(Index index, Term term) {

@@ -27,6 +27,7 @@ replica_lib = static_library(
   'corrupt/kv_hasher.cc',
   'v2_expiry.cc',
   'core/lag_log.cc',
+  'core/log_retention.cc',
   'members/leader_transfer.cc',
   'core/lease_coordinator.cc',
   'apply/state_machine.cc',

@@ -117,7 +117,7 @@ void Replica::tick() {
   thread_checker_.check();
   if (lifecycle_.is_halted()) return;
   ticks_.pass_one();
-  flusher_.track_followers();
+  flusher_.retention().track_followers();
   start_guard_.tick();
   consensus_.step(raft::Tick{.may_campaign = !start_guard_.must_wait()});
   consensus_.log_lag();
@@ -198,7 +198,7 @@ void Replica::gone(MemberId peer) {
 }
 
 void Replica::snapshot_reported(MemberId peer, bool arrived) {
-  flusher_.track_followers();
+  flusher_.retention().track_followers();
   consensus_.step(raft::SnapshotReported{peer, arrived});
 }
 

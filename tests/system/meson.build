@@ -100,6 +100,7 @@ process_tests = {
   'backup/snapshot_files' : {'args' : with_ctl, 'timeout' : 180},
   'backup/snapshot_memory' : {'args' : with_ctl, 'suite' : ['slow', 'release']},
   'backup/steady' : {'args' : with_ctl, 'suite' : ['slow', 'release']},
+  'cluster/absence' : {'timeout' : 180},
   'cluster/broken_dns' : {'timeout' : 180},
   'cluster/catch_up' : {'timeout' : 180},
   'cluster/cluster' : {'suite' : 'quick'},

@@ -30,10 +30,6 @@ constexpr std::uint64_t kAmpleBytes = 128'000'000;
 // batches wait for a compaction only this long.
 constexpr std::uint64_t kTicksPerCompactionMax = 30;
 
-bool is_active(const raft::Node::PeerProgress& peer) {
-  return peer.state != raft::ProgressState::probe || peer.recently_active;
-}
-
 }  // namespace
 
 BackendFlusher::BackendFlusher(const Core& core, const Ports& ports, ReadPins& pins,
@@ -41,6 +37,7 @@ BackendFlusher::BackendFlusher(const Core& core, const Ports& ports, ReadPins& p
     : core_{core},
       wal_{ports.log},
       backend_{ports.backend},
+      retention_{core, ports.log},
       compaction_{core.state.store(),
                   hashes,
                   ports.index,
@@ -105,8 +102,9 @@ void BackendFlusher::end_turn() {
   const BackendBatch& batch = core_.state.batch();
   const std::uint64_t now = core_.ticks.now();
   pass_on_held();
-  // The backend may need the WAL's space before it can write anything.
-  if (std::exchange(released_tick_, now) != now && is_short_of_space()) release_log();
+  // The backend may need the WAL's space before it can write anything, and the wait for a silent
+  // follower must end in an idle cluster too.
+  if (std::exchange(released_tick_, now) != now) release_log();
   const bool is_long = batch.log_bytes >= kBytesPerWrite ||
                        (batch.log_bytes > 0 && now - written_tick_ >= kTicksPerQuietWrite);
   if (!state.has_changes() && !is_long) return;
@@ -136,7 +134,7 @@ void BackendFlusher::write(Callback<void()> written) {
   ENSURE(batch.after <= batch.applied);
   v2_store_bytes_unwritten_ += batch.v2_store.bytes;
   log_bytes_unwritten_ += batch.log_bytes;
-  log_bytes_total_ += batch.log_bytes;
+  retention_.add(batch);
   if (due_compaction_) ++held_compactions_;
   held_.push_back({std::move(batch), bytes, core_.state.v2_store().tree().bytes(),
                    std::exchange(due_compaction_, {}), std::move(written)});
@@ -216,89 +214,9 @@ void BackendFlusher::advanced(const BackendWritten& written) {
 }
 
 void BackendFlusher::release_log() {
-  trim_log();
-  const raft::Node& node = core_.consensus.node();
-  const Index start = node.first_index().prev();
-  wal_.keep_after(node.stored_start() < start ? std::optional{node.stored_start()} : std::nullopt);
-  // The entries in memory should survive a restart too, unless this member needs their space.
-  const bool needs_space = is_short_of_space() && !wal_.has_space_to_keep();
-  wal_.release(is_alone() || needs_space ? durable_ : std::min(durable_, start));
-}
-
-// Applied entries are kept only for followers that lag: the newest in memory, and the others on the
-// disk, while that has space.
-void BackendFlusher::trim_log() {
-  const raft::Node& node = core_.consensus.node();
-  const Index needed = before_needed_entries();
-  const Index start = std::max(node.first_index().prev(), start_in_memory(needed));
-  const bool has_space = wal_.has_space_to_keep();
-  const Index stored = std::max(node.stored_start(), has_space ? std::min(needed, start) : start);
-  if (!has_space && node.stored_start() <= needed && needed < stored) {
-    core_.log.warn(
-        "the disk has no space for the entries that a member lacks; sending it a snapshot");
-  }
-  if (start >= node.first_index() || stored > node.stored_start()) {
-    core_.consensus.step(raft::Compacted{start, stored});
-  }
-}
-
-// Trims in large steps, because each trim walks over the dropped entries. 0: no step is due.
-Index BackendFlusher::start_in_memory(Index needed) const {
-  const raft::Node& node = core_.consensus.node();
-  const Index applied = node.applied_index();
-  const std::uint64_t kept = is_alone() ? 0 : core_.config.catchup_entries;
-  const std::size_t bytes_kept = is_alone() ? 0 : core_.config.unflushed_bytes_max / 4;
-  const std::uint64_t held = applied.value() - std::min(applied, node.first_index()).value();
-  const bool has_many = held >= kept + std::max<std::uint64_t>(kept / 4, 1000);
-  const bool has_large = node.log_bytes() >= bytes_kept + core_.config.unflushed_bytes_max / 64;
-  if (!has_many && !has_large) return {};
-  const Index by_count{applied.value() - std::min(kept, applied.value())};
-  const Index start = std::min(applied, std::max(by_count, node.before_last_bytes(bytes_kept)));
-  const std::size_t lag_bytes_max =
-      core_.config.unflushed_bytes_max / (wal_.has_space_to_keep() ? 4 : 1);
-  return node.log_bytes() < lag_bytes_max ? std::min(start, needed) : start;
-}
-
-// Returns the index before the first entry that an active follower needs. Such a follower lags
-// briefly, or is receiving a snapshot. Without its next entries it would need another snapshot.
-Index BackendFlusher::before_needed_entries() {
-  const raft::Node& node = core_.consensus.node();
-  Index before = node.applied_index();
-  if (node.role() != raft::Role::leader) acknowledged_.clear();
-  for (const auto& peer : node.progress()) {
-    if (is_snapshot_cheaper(peer)) continue;
-    if (!is_active(peer) && !catching_up_.contains(peer.id)) continue;
-    const bool gets_snapshot = peer.state == raft::ProgressState::snapshot;
-    before = std::min(before, gets_snapshot ? peer.next.prev() : peer.match);
-  }
-  return before;
-}
-
-// Raft clears every follower's mark of activity once in each election timeout. That moment must not
-// cost a follower the snapshot that it has just received, which may have taken minutes.
-void BackendFlusher::track_followers() {
-  const raft::Node& node = core_.consensus.node();
-  const std::uint64_t now = core_.ticks.now();
-  for (const auto& peer : node.progress()) {
-    const bool catches_up =
-        peer.state == raft::ProgressState::snapshot || catching_up_.contains(peer.id);
-    if (catches_up && is_active(peer)) catching_up_[peer.id] = now;
-    if (peer.match >= node.applied_index()) catching_up_.erase(peer.id);
-  }
-  const std::uint64_t silence_max = 2 * std::uint64_t{core_.config.raft.election_ticks};
-  std::erase_if(catching_up_, [&](const auto& each) { return now - each.second > silence_max; });
-}
-
-// True if the follower has taken no entry while more was written than the whole store holds, for
-// example because its disk was full. Most of those entries are compacted history. The follower may
-// have space for the store, but not for that history.
-bool BackendFlusher::is_snapshot_cheaper(const raft::Node::PeerProgress& peer) {
-  const Acknowledged now{peer.match, log_bytes_total_};
-  Acknowledged& last = acknowledged_.try_emplace(peer.id, now).first->second;
-  if (last.match != peer.match || peer.state == raft::ProgressState::snapshot) last = now;
-  const auto store_bytes = static_cast<std::uint64_t>(size_.used_bytes) + unflushed_bytes();
-  return log_bytes_total_ - last.log_bytes_total >
-         store_bytes + core_.config.unflushed_bytes_max / 4;
+  retention_.release({.durable = durable_,
+                      .bytes = static_cast<std::uint64_t>(size_.used_bytes) + unflushed_bytes(),
+                      .is_short_of_space = is_short_of_space()});
 }
 
 // ---- Compaction

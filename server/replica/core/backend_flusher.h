@@ -14,6 +14,7 @@
 #include <optional>
 
 #include "server/replica/core/core.h"
+#include "server/replica/core/log_retention.h"
 #include "server/replica/storage/compaction.h"
 
 namespace quorate::replica {
@@ -35,9 +36,7 @@ class BackendFlusher {
   void end_turn();
   // Call when more of the backend is durable.
   void advanced(const BackendWritten& written);
-  // Notes which followers catch up after a snapshot. Call at each tick, and before Raft learns
-  // that a snapshot transfer has ended.
-  void track_followers();
+  [[nodiscard]] LogRetention& retention() { return retention_; }
   // Calls back when the backend has everything applied so far.
   void when_written(Callback<void()> done);
 
@@ -81,11 +80,6 @@ class BackendFlusher {
     std::optional<DueCompaction> compaction;
     Callback<void()> written;
   };
-  // A follower's last acknowledged entry, and `log_bytes_total_` when that was first seen.
-  struct Acknowledged {
-    Index match;
-    std::uint64_t log_bytes_total = 0;
-  };
 
   [[nodiscard]] std::size_t batch_bytes();
   [[nodiscard]] std::size_t step_bytes() const;
@@ -96,20 +90,16 @@ class BackendFlusher {
   [[nodiscard]] bool must_hold() const;
   void pass_on(HeldBatch held);
   void release_log();
-  void trim_log();
-  [[nodiscard]] Index start_in_memory(Index needed) const;
-  [[nodiscard]] Index before_needed_entries();
-  [[nodiscard]] bool is_snapshot_cheaper(const raft::Node::PeerProgress& peer);
   [[nodiscard]] bool has_later_compaction() const {
     return due_compaction_ || held_compactions_ > 0 || compaction_.has_next();
   }
   void drop_rows(mvcc::RowSet rows, Callback<void()> done);
   void compacted(Revision at);
-  [[nodiscard]] bool is_alone() const { return core_.state.members().size() <= 1; }
 
   Core core_;
   LogPort& wal_;
   BackendPort& backend_;
+  LogRetention retention_;
   Compaction compaction_;
   std::multimap<Revision, Callback<void()>> compaction_waiters_;
   std::optional<DueCompaction> due_compaction_;  // in the current batch
@@ -124,10 +114,6 @@ class BackendFlusher {
   std::size_t written_tree_bytes_ = 0;  // after the last batch that `size_` includes
   Index durable_;
   std::uint64_t released_tick_ = 0;
-  std::uint64_t log_bytes_total_ = 0;  // of all batches so far
-  std::map<MemberId, Acknowledged> acknowledged_;
-  // The followers that catch up after a snapshot, and the tick at which each was last active.
-  std::map<MemberId, std::uint64_t> catching_up_;
   std::uint64_t written_tick_ = 0;            // when the last write began
   std::size_t v2_store_bytes_unwritten_ = 0;  // in the batches that are held or under way
   std::size_t log_bytes_unwritten_ = 0;       // likewise

@@ -103,25 +103,33 @@ TEST_CASE("a log restarts after a snapshot") {
   CHECK(log.last_index() == Index{10});
 }
 
-// Two logs that agree at an index agree at all earlier ones, and their terms never decrease.
+// Two logs that agree at an index agree at all earlier ones, and their terms never decrease. The
+// log knows the terms from `stored` on, and holds the entries after `start`.
+void check_matches(const std::vector<std::uint64_t>& terms, std::uint64_t start,
+                   std::uint64_t stored) {
+  EntryLog log{Index{}, Term{}, testing::entries_after(0, terms)};
+  log.compact_to(Index{start}, Index{stored});
+  for (std::uint64_t index = 0; index <= terms.size() + 1; ++index) {
+    for (std::uint64_t term = 0; term <= 4; ++term) {
+      const auto is_ruled_out = [&](std::uint64_t each) {
+        return each >= stored && each > 0 && each <= terms.size() && terms[each - 1] > term;
+      };
+      const EntryLog::Place found = log.last_possible_match(Index{index}, Term{term});
+      REQUIRE(found.index <= Index{index});
+      REQUIRE_FALSE(is_ruled_out(found.index.value()));
+      REQUIRE(found.term == log.term_of(found.index).value_or(Term{}));
+      for (std::uint64_t later = found.index.value() + 1; later <= index; ++later) {
+        REQUIRE(is_ruled_out(later));
+      }
+    }
+  }
+}
+
 TEST_CASE("the search for a match finds the last index that another log may share") {
   for (const auto& terms : testing::all_logs(5, 3)) {
     for (std::uint64_t start = 0; start <= terms.size(); ++start) {
-      EntryLog log{Index{}, Term{}, testing::entries_after(0, terms)};
-      log.compact_to(Index{start});
-      for (std::uint64_t index = 0; index <= terms.size() + 1; ++index) {
-        for (std::uint64_t term = 0; term <= 4; ++term) {
-          const auto is_ruled_out = [&](std::uint64_t each) {
-            return log.term_of(Index{each}).value_or(Term{}) > Term{term};
-          };
-          const EntryLog::Place found = log.last_possible_match(Index{index}, Term{term});
-          REQUIRE(found.index <= Index{index});
-          REQUIRE_FALSE(is_ruled_out(found.index.value()));
-          REQUIRE(found.term == log.term_of(found.index).value_or(Term{}));
-          for (std::uint64_t later = found.index.value() + 1; later <= index; ++later) {
-            REQUIRE(is_ruled_out(later));
-          }
-        }
+      for (std::uint64_t stored = 0; stored <= start; ++stored) {
+        check_matches(terms, start, stored);
       }
     }
   }

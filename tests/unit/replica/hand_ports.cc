@@ -28,7 +28,7 @@ void HandBackend::write_one() {
   } else {
     BackendContents::drop(write.dropped);
   }
-  write.written({last_row(), applied, {}, {}});
+  write.written({last_row(), applied, size, {}});
 }
 
 void HandBackend::scan(const HistoryPart& part, RowsRead done) {

@@ -19,6 +19,8 @@ class HandLog final : public LogPort {
   }
   void release(Index index) override { released = std::max(released, index); }
   [[nodiscard]] std::uint64_t free_bytes() const override { return free; }
+  [[nodiscard]] bool has_space_to_keep() const override { return has_space; }
+  void keep_after(std::optional<Index> index) override { kept_after = index; }
 
   void sync_one();  // the oldest write becomes durable
   void crash() { waiting.clear(); }
@@ -31,6 +33,8 @@ class HandLog final : public LogPort {
   raft::testing::DurableLog disk;
   Index released;
   std::uint64_t free = std::numeric_limits<std::uint64_t>::max();
+  bool has_space = false;
+  std::optional<Index> kept_after;
 };
 
 class HandBackend final : public BackendPort, public SnapshotPort, public BackendContents {
@@ -80,6 +84,7 @@ class HandBackend final : public BackendPort, public SnapshotPort, public Backen
   std::deque<Write> writes;
   std::deque<Read> reads;
   RowNumber last_resident;  // later rows need a read
+  BackendSize size;         // that each write reports
   BackendContents received;
   Callback<void(Result<Restored>)> loaded;
 };

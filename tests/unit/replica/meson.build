@@ -33,6 +33,7 @@ test(
     'large_write_test.cc',
     'lease_leader_test.cc',
     'lease_storm_test.cc',
+    'log_retention_test.cc',
     'lost_proposal_test.cc',
     'member_change_test.cc',
     'pending_test.cc',

@@ -6,6 +6,8 @@ from support.waiting import Wrong, wait_for
 
 # An election takes a second at most.
 QUICK = ("--heartbeat-interval=50", "--election-timeout=500")
+# For up to three election timeouts, a leader keeps a stopped member's entries as an active one's.
+SILENT_SECONDS = 3.2
 
 
 def form(members):
@@ -47,6 +49,15 @@ def leader_of(members):
     status = wait_for("the members agree on a leader", agreed)
     return next((member for member, each in zip(members, status)
                  if each["leader"] == each["header"]["member_id"]), None)
+
+
+def await_silent(leader, member):
+    """A test that needs a snapshot for a stopped member waits here after its writes."""
+    def is_silent():
+        return any(view.get("name") == member.name
+                   and int(view.get("silent_ms", 0)) > 1000 * SILENT_SECONDS
+                   for view in leader.ask("inspect/overview", {})["members"])
+    wait_for(f"{leader.name} counts {member.name} as silent", is_silent)
 
 
 def lead(member, members):

@@ -9,7 +9,7 @@ import subprocess
 from support.cases.member_case import main
 from support.cases.small_disk import await_reserve
 from support.cases.snapshot_case import SnapshotCase
-from support.cluster import leader_of
+from support.cluster import await_silent, leader_of
 from support.cluster_member import await_same_hash
 from support.ctl import CTL, run_ctl
 from support.namespaces import can_unshare, unshare
@@ -120,6 +120,7 @@ class SwapTest(SnapshotCase):
         away, other = (each for each in members if each is not leader)
         away.stop()
         leader.put_many((f"k{number % 50}", str(number)) for number in range(2500))
+        await_silent(leader, away)
         shutil.copytree(away.directory, self.path("copy"))
         with paused(leader.process), paused(other.process):
             away.spawn()

@@ -5,7 +5,7 @@ import sys
 
 from support import own_names
 from support.cases import member_case
-from support.cluster import QUICK, form, lead, leader_of
+from support.cluster import QUICK, await_silent, form, lead, leader_of
 from support.cluster_member import ClusterMember, change_members
 from support.namespaces import unshare
 from support.waiting import wait_for
@@ -56,6 +56,7 @@ class BrokenDns(member_case.MemberCase):
     def check_catch_up(self, leader):
         self.c.stop()
         leader.put_many([(str(number % 50), str(number)) for number in range(ENTRIES)])
+        await_silent(leader, self.c)
         self.c.spawn_knowing("abc")
         self.c.await_ready()
         self.assertEqual(self.c.get("49"), str(ENTRIES - 1))

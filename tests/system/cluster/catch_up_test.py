@@ -6,7 +6,7 @@ import os
 import sys
 import threading
 
-from support.cluster import leader_of, start_all
+from support.cluster import await_silent, leader_of, start_all
 from support.cluster_member import await_same_hash, check_everywhere, temporary_cluster
 from support.member import MEGABYTE
 from support.program import arguments
@@ -73,6 +73,7 @@ def run(members):
 
     for number, step in enumerate(("", *STEPS)):
         write_past_the_log(leader, pairs, f"round {number}")
+        await_silent(leader, away)
         writer = Writer(other)
         writer.start()
         said = away.log().count(step)

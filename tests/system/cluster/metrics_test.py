@@ -6,7 +6,7 @@ import sys
 import time
 
 from support.clients.v2_client import ask, begin
-from support.cluster import leader_of, start_all
+from support.cluster import await_silent, leader_of, start_all
 from support.cluster_member import temporary_cluster
 from support.member import MEGABYTE
 from support.program import arguments
@@ -95,6 +95,7 @@ def check_absence(leader, away):
     await_at_least(1, leader, "network_disconnected_peers_total", number)
     expect("whether it is active", metric(leader, "network_active_peers", number), 0)
     leader.put_many((f"key {number % 20}", "b") for number in range(ENTRIES))
+    await_silent(leader, away)
     away.start()
     await_at_least(1, leader, "network_snapshot_send_success", number)
     await_at_least(1, away, "network_snapshot_receive_total_duration_seconds_count")

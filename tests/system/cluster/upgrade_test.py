@@ -9,11 +9,12 @@ Without --old, the release is built from the repository's history, in build/rele
 import os
 import re
 import sys
+import time
 
 from cluster_faults_test import stored_keys
 from release.trees import SERVER, release_tree
 from support.clients.cluster_clients import Crowd
-from support.cluster import lead, start_all
+from support.cluster import SILENT_SECONDS, lead, start_all
 from support.cluster_member import await_same_hash, change_members, temporary_cluster
 from support.program import arguments
 from support.waiting import Wrong, wait_for
@@ -48,6 +49,10 @@ def catch_up_by_snapshot(member, program, leader, members, crowd):
     lead(leader, members)
     before = member.log().count("applied snapshot")
     member.kill()
+    # See await_silent(). Early releases do not report the silence, and trim only at a write.
+    silent_from = time.monotonic() + SILENT_SECONDS
+    while time.monotonic() < silent_from:
+        crowd.await_writes(100)
     for _ in range(6):
         crowd.await_writes(500)
     member.use(program)

@@ -9,8 +9,8 @@ namespace quorate {
 
 struct DiskSpace {
   std::uint64_t free_bytes = 0;  // for this user: some file systems keep a part for root
-  // Reserved, so that deletes, compactions and the WAL itself still succeed: the size of two WAL
-  // segments, but at most a quarter of the disk.
+  // Reserved, so that deletes, compactions and the WAL itself still succeed: 128 MB, but at most a
+  // quarter of the disk.
   std::uint64_t kept_bytes = 0;
   std::uint64_t total_bytes = 0;
 

@@ -19,7 +19,6 @@ Budgets budgets_for(std::uint64_t memory_bytes, std::uint64_t request_bytes_max)
   };
   return {.responses = std::max(share(4, 2048 * kMiB), for_one_request),
           .value_cache = share(32, 16 * kMiB),
-          .wal_segment = share(8, 64'000'000),
           .proposals = for_writes(8, 32 * kMiB, 1024 * kMiB),
           .backlog = for_writes(16, share(8, 32 * kMiB), 256 * kMiB),
           .inflight = share(64, 64 * kMiB),

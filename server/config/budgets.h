@@ -10,7 +10,6 @@ namespace quorate::config {
 struct Budgets {
   std::uint64_t responses = 0;    // the default of --client-memory-bytes
   std::uint64_t value_cache = 0;  // the default of --value-cache-bytes
-  std::uint64_t wal_segment = 0;  // the default of --wal-segment-bytes; a start reads whole ones
   std::uint64_t proposals = 0;    // that are not committed yet
   std::uint64_t backlog = 0;      // of the backend
   std::uint64_t inflight = 0;     // entries on their way to or from one member

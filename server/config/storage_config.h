@@ -21,7 +21,7 @@ struct StorageConfig {
   std::uint64_t bootstrap_defrag_threshold_megabytes = 0;
   bool unsafe_no_fsync = false;
 
-  std::uint64_t wal_segment_bytes = 64'000'000;  // a file of the WAL
+  std::uint64_t wal_segment_bytes = 16 << 20;  // see wal::Options::segment_bytes_max
   std::uint64_t value_cache_bytes = std::uint64_t{16} << 20;
   std::uint64_t list_cache_bytes = std::uint64_t{512} << 20;
   std::int64_t reader_threads = 0;  // read the backend; 0 = by the number of CPUs

@@ -38,7 +38,9 @@ enum class Sync : std::uint8_t { on, off };  // off: --unsafe-no-fsync
 
 struct Options {
   std::filesystem::path dir;
-  std::uint64_t segment_bytes_max = 64'000'000;  // more only for a batch that does not fit
+  // More only for a batch that does not fit. A WAL that becomes busy fills about three segments
+  // with zeros beyond the entries that it holds, and each change of the segment takes three syncs.
+  std::uint64_t segment_bytes_max = 16 << 20;
   // Segments start small, so that a little-used WAL takes little space. The first segment has this
   // size. They double while they fill quickly, up to the maximum.
   std::uint64_t segment_bytes_first = 256 * 1024;

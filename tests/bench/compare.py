@@ -38,12 +38,12 @@ BUILT_CLIENT = "ctl/quoratectl"  # in a build directory
 # These run only with --only.
 LONG_SECTIONS = (*detail.huge_store.SECTIONS, cost_rows.CADENCE_SECTION, size_rows.LARGEST.section)
 EXAMPLES = """examples:
-  scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 35 minutes
+  scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 45 minutes
   scripts/bench --etcd /opt/etcd/etcd --sizes   up to a million keys: five minutes
   scripts/bench --only "whole commands"         get, and the snapshot commands: three minutes
   scripts/bench --only pods                     Kubernetes' load at full speed: three minutes
   scripts/bench --only "v2 on" --write          measure and publish v2, with an etcd before 3.6
-  scripts/bench --costs                         CPU time, disk writes and zones: 13 minutes
+  scripts/bench --costs                         CPU time, disk writes and zones: 23 minutes
   scripts/bench --only cadence                  the costs with a compaction every 5 min: 20 minutes
   scripts/bench --only "puts, 300" --quick      a first look at some rows
   scripts/bench --baseline /tmp/quorate-before  did a change cost speed? two minutes
@@ -213,7 +213,7 @@ def compare(options: argparse.Namespace) -> None:
                       datetime.date.today().isoformat(), machine.hardware(directory),
                       is_quick=options.quick)
     published, earlier = directory / "published.json", None
-    has_own_table = all(each.needs_v2 for each in scenarios)
+    has_own_table = all(each.section in figures_pages.OWN_RUNS for each in scenarios)
     if options.write and (options.only or options.costs or options.sizes) and not has_own_table:
         earlier = Results.read(published) if published.exists() else None
         if not (earlier and earlier.has_same_subject(results)):

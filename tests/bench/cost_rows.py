@@ -1,5 +1,6 @@
 """What Kubernetes' load costs at a fixed rate: CPU time, bytes at the block device, and latency."""
 
+import dataclasses
 import subprocess
 import time
 from collections.abc import Iterator
@@ -12,7 +13,7 @@ from scenario import Bench, Outcome, Scenario, Step
 from servers import TIMEOUT, Cluster, Failure, Member
 
 SECTION = "cost of Kubernetes' load"
-CADENCE_SECTION = "real cadence"
+CADENCE_SECTION = "one server at Kubernetes' cadence"
 LISTED = "CPU time for a listed pod"
 WRITTEN = "bytes written for each byte of a new pod"
 ROLLING = "rolling restart"
@@ -68,9 +69,21 @@ class Load:
         got = self.run(bench)
         yield from self.samples(bench, got, settled_device_bytes(bench.cluster) - before)
 
+    def measure_from_idle(self, bench: Bench) -> Iterator[Sample]:
+        """An idle WAL has shrunk, so the first minute costs more than the later ones."""
+        before = settled_device_bytes(bench.cluster)
+        got = dataclasses.replace(self, seconds=60).run(bench)
+        written = bench.cluster.device_bytes() - before
+        yield Sample(f"{self.name}: disk writes in the first minute",
+                     written / 1e6 / bench.effort.time, "MB", self.note_of(got))
+        yield from self.measure_without_pause(bench)
+
     def measure_second_cycle(self, bench: Bench) -> Iterator[Sample]:
         """The first cycle grows the files. No pause follows it, as in a real cluster."""
         self.run(bench)
+        yield from self.measure_without_pause(bench)
+
+    def measure_without_pause(self, bench: Bench) -> Iterator[Sample]:
         before = bench.cluster.device_bytes()
         got = self.run(bench)
         yield from self.samples(bench, got, bench.cluster.device_bytes() - before)
@@ -167,8 +180,9 @@ def measure_lists(bench: Bench) -> Iterator[Sample]:
 
 
 SCENARIOS = [
-    Scenario(SECTION, 3, [Step(load.name, load.measure) for load in (QUIET, STEADY)], age,
-             repetitions=3, has_tls=True, budget_seconds=490),
+    Scenario(SECTION, 3, [Step(QUIET.name, QUIET.measure),
+                          Step(STEADY.name, STEADY.measure_from_idle)], age,
+             repetitions=3, has_tls=True, budget_seconds=830),
     Scenario(SECTION, 3, [Step(f"{HALF_STEADY.name}: pod update", HALF_STEADY.measure_latency)],
              age, repetitions=3, has_tls=True, budget_seconds=170),
     Scenario(SECTION, 3, [Step(ROLLING, measure_rolling_restart)], ROLLING_PODS.create,
@@ -177,5 +191,5 @@ SCENARIOS = [
     Scenario(SECTION, 3, [Step(WRITTEN, measure_written), Step(LISTED, measure_lists)],
              repetitions=2, is_fresh=True, has_tls=True, budget_seconds=60),
     Scenario(CADENCE_SECTION, 1, [Step(CADENCE.name, CADENCE.measure_second_cycle)],
-             repetitions=1, is_fresh=True, has_tls=True, is_published=False),
+             repetitions=1, is_fresh=True, has_tls=True),
 ]

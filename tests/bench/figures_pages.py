@@ -1,6 +1,6 @@
 """Shows results as Markdown, and writes them into the pages. docs/performance.md has the tables of
-one run under one caption, and README.md quotes a few of its rows. Only the rows of v2 may come from
-another run, because they need an older etcd."""
+one run under one caption, and README.md quotes a few of its rows. Two tables have runs and captions
+of their own: v2 needs an older etcd, and Kubernetes' cadence takes long."""
 
 import dataclasses
 import re
@@ -25,13 +25,15 @@ CHART, SIZES_CHART = ROOT / "docs/performance.svg", ROOT / "docs/sizes.svg"
 HEADLINES = ("puts, 300 clients", "reads, 300 clients", "pause after kill -9 of the leader",
              "memory of a member", command_rows.GET, command_rows.BUILT_GET,
              f"{command_rows.SAVE}, {command_rows.MILLION}",
-             f"{command_rows.RESTORE}, {command_rows.MILLION}", cost_rows.STEADY.disk_row)
+             f"{command_rows.RESTORE}, {command_rows.MILLION}", cost_rows.STEADY.disk_row,
+             cost_rows.CADENCE.disk_row)
 COST_SECTIONS = (cost_rows.SECTION, zone_rows.SECTION)
 SIZE_SECTIONS = tuple(each.section for each in size_rows.SCENARIOS)
 # The other sections stand between the markers "figures".
 OWN_MARKERS = {**dict.fromkeys(COST_SECTIONS, "costs"), **dict.fromkeys(SIZE_SECTIONS, "sizes"),
                defrag_rows.SECTION: "defrag", server_rows.V2_SECTION: "v2",
-               command_rows.SECTION: "commands"}
+               command_rows.SECTION: "commands", cost_rows.CADENCE_SECTION: "cadence"}
+OWN_RUNS = (server_rows.V2_SECTION, cost_rows.CADENCE_SECTION)
 # A clear loss, in a table with a verdict or in the table of sizes.
 LOSS = re.compile(r" worse \||\(0\.\d×\)")
 
@@ -153,7 +155,8 @@ def write(results: Results) -> None:
         elif name == "sizes":
             text = with_footnotes(size_page.table_of(part))
             SIZES_CHART.write_text(size_page.chart_of(part), encoding="utf-8")
-        elif name == "v2":
-            text = f"{caption_of(results).splitlines()[0]}\n\n{text}"
+        elif part.rows[0].section in OWN_RUNS:
+            subject, _, _, *warnings = caption_of(results).splitlines()
+            text = "\n".join([subject, *warnings, "", text])
         replace_between_markers(ALL, name, text)
     replace_between_markers(SHORT, "figures", readme_figures())

@@ -152,12 +152,13 @@ class Reports(unittest.TestCase):
                           for marker, part in parts_of(results).items()},
                          {"figures": [HEADLINES[0]], "commands": ["get"], "costs": ["disk"]})
 
-    def test_every_headline_is_measured_three_times(self):
+    def test_every_headline_but_the_cadence_is_measured_three_times(self):
         scenarios = cluster_rows.SCENARIOS + command_rows.SCENARIOS + cost_rows.SCENARIOS
         names = {name for scenario in scenarios if scenario.repetitions >= 3
                  for step in scenario.steps for name in step.name.split("; ")}
         self.assertIn(cost_rows.STEADY.name, names)
-        self.assertEqual(set(HEADLINES) - names, {cost_rows.STEADY.disk_row})
+        self.assertEqual(set(HEADLINES) - names, {cost_rows.STEADY.disk_row,
+                                                  cost_rows.CADENCE.disk_row})
 
 
 class Saved(unittest.TestCase):

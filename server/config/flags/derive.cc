@@ -154,7 +154,6 @@ void fit_to(const Resources& resources, Config& c, const FlagSet& flags) {
   c.backup.unsynced_bytes_max = c.budgets.archive;
   if (!flags.is_set("client-memory-bytes")) c.limits.client_memory_bytes = c.budgets.responses;
   if (!flags.is_set("value-cache-bytes")) c.storage.value_cache_bytes = c.budgets.value_cache;
-  if (!flags.is_set("wal-segment-bytes")) c.storage.wal_segment_bytes = c.budgets.wal_segment;
 }
 
 void fill_defaults(Config& c, const std::function<Result<std::string>()>& default_host,

@@ -216,8 +216,7 @@ Flags storage_flags(Config& c) {
                "Below the default, a leader keeps none on its disk for a silent member.",
                g}),
       {"max-wals", &s.max_wals, "Number of WAL files to keep; 0 keeps all.", g},
-      {"wal-segment-bytes", &s.wal_segment_bytes,
-       "Maximum size of a WAL segment, in bytes. The default shrinks with the memory limit.", g},
+      {"wal-segment-bytes", &s.wal_segment_bytes, "Maximum size of a WAL segment, in bytes.", g},
       {"value-cache-bytes", &s.value_cache_bytes,
        "Size of the cache of recently written values, in bytes. The default shrinks with the "
        "memory limit.",

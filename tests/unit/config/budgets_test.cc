@@ -23,14 +23,12 @@ TEST_CASE("with 16 GiB, the defaults are those that the help shows") {
   const Budgets budgets = budgets_for(16384 * kMebibyte, ClientLimits{}.max_request_bytes);
   CHECK(budgets.responses == ClientLimits{}.client_memory_bytes);
   CHECK(budgets.value_cache == StorageConfig{}.value_cache_bytes);
-  CHECK(budgets.wal_segment == StorageConfig{}.wal_segment_bytes);
 }
 
 TEST_CASE("the defaults shrink with the memory limit, and do not count as changed settings") {
   const Config c = in_container({});
   CHECK(c.limits.client_memory_bytes == 64 * kMebibyte);
   CHECK(c.storage.value_cache_bytes == 8 * kMebibyte);
-  CHECK(c.storage.wal_segment_bytes == 32 * kMebibyte);
   CHECK(c.backup.unsynced_bytes_max == 32 * kMebibyte);
   CHECK(c.budgets.backlog == 32 * kMebibyte);
   CHECK(changed_settings(c) == changed_settings(loaded({})));
@@ -46,9 +44,8 @@ TEST_CASE("a flag, a variable and a file win over the memory limit") {
     CHECK(c.limits.client_memory_bytes == kGiven);
     CHECK(c.storage.value_cache_bytes == 8 * kMebibyte);
   }
-  const Config c = in_container({"--value-cache-bytes=0", "--wal-segment-bytes=64000000"});
+  const Config c = in_container({"--value-cache-bytes=0"});
   CHECK(c.storage.value_cache_bytes == 0);
-  CHECK(c.storage.wal_segment_bytes == 64'000'000);
 }
 
 TEST_CASE("the largest request fits into the budget for bodies, also as JSON") {

@@ -45,7 +45,7 @@ TEST_CASE("without flags everything has etcd's default") {
   CHECK(c.storage.quota_backend_bytes == 2'147'483'648);
   CHECK(c.storage.backend_batch_interval == 100ms);
   CHECK(c.storage.backend_batch_limit == 10'000);
-  CHECK(c.storage.wal_segment_bytes == 64'000'000);
+  CHECK(c.storage.wal_segment_bytes == 16'777'216);
   CHECK(c.storage.value_cache_bytes == 16'777'216);
   CHECK(c.compaction.mode == CompactionMode::off);
   CHECK(c.compaction.batch_limit == 1'000);

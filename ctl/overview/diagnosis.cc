@@ -10,6 +10,7 @@
 
 #include "common/client/errors.h"
 #include "common/lag.h"
+#include "common/text/version_number.h"
 #include "ctl/overview/backup_findings.h"
 #include "ctl/overview/member_advice.h"
 #include "ctl/overview/redundancy.h"
@@ -554,8 +555,13 @@ double quota_share(const MemberState& member) {
   return static_cast<double>(member.charged()) / static_cast<double>(member.quota);
 }
 
+bool knows_learner_quotas(const MemberState& member) {
+  const auto version = parse_version_number<unsigned>(member.version);
+  return member.is_quorate && version && (version->major > 0 || version->minor >= 9);
+}
+
 bool can_raise_nospace(const MemberState& member) {
-  return !member.is_learner || !member.is_quorate;
+  return !member.is_learner || !knows_learner_quotas(member);
 }
 
 const MemberState* fullest_of(const ClusterState& state) {

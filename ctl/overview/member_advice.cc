@@ -6,17 +6,18 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "common/small_quota.h"
 #include "ctl/overview/redundancy.h"
 #include "ctl/overview/screen.h"
 #include "server/membership/dialed_url.h"
-#include "server/membership/reconfiguration.h"
 
 namespace quorate::ctl::overview {
 
 std::string promotion_advice(const ClusterState& state, const MemberState& learner) {
   const auto leader = std::ranges::find(state.members, true, &MemberState::is_leader);
-  if (leader != state.members.end() &&
-      membership::is_quota_too_small(learner.charged(), learner.quota, leader->quota)) {
+  if (leader != state.members.end() && knows_learner_quotas(*leader) &&
+      knows_learner_quotas(learner) &&
+      is_quota_too_small(learner.charged(), learner.quota, leader->quota)) {
     return "The leader does not promote it while the data exceeds its --quota-backend-bytes.";
   }
   std::vector<std::string> names;

@@ -136,6 +136,9 @@ std::string full_store_advice(const ClusterState& state) {
 
 std::optional<std::string> nearly_full_advice(const ClusterState& state,
                                               const MemberState& fullest) {
+  if (const MemberState* const roomier = roomier_voter(state, fullest)) {
+    return restart_advice(fullest, *roomier);
+  }
   if (is_full_of_live_data(state)) return kLiveDataAdvice;
   if (compacts_by_size(state)) {
     const auto has_more = [&](const MemberState& member) { return member.quota > fullest.quota; };

@@ -90,10 +90,4 @@ Status is_in_sync(Index learner, Index leader) {
                "etcdserver: can only promote a learner member which is in sync with leader"};
 }
 
-bool is_quota_too_small(std::int64_t data_bytes, std::int64_t learner_quota,
-                        std::int64_t leader_quota) {
-  const auto fits = [data_bytes](std::int64_t quota) { return quota <= 0 || data_bytes < quota; };
-  return fits(leader_quota) && !fits(learner_quota);
-}
-
 }  // namespace quorate::membership

@@ -26,10 +26,4 @@ namespace quorate::membership {
 // A learner is promoted only if it has at least nine tenths of the leader's log.
 [[nodiscard]] Status is_in_sync(Index learner, Index leader);
 
-// True if the data fits the leader's quota, but not the learner's. As a voter, that learner would
-// raise NOSPACE at its first put. Equal quotas never count, so a full cluster can replace a member.
-// A quota of 0 or less means no limit.
-[[nodiscard]] bool is_quota_too_small(std::int64_t data_bytes, std::int64_t learner_quota,
-                                      std::int64_t leader_quota);
-
 }  // namespace quorate::membership

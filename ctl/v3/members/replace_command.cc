@@ -202,6 +202,9 @@ std::vector<SeenMember> Replacer::seen_members() {
                                         contact->status.raftappliedindex() >= goal,
                        .is_unreachable = contacts_.is_unreachable(listed.id())});
     std::ranges::sort(members.back().peer_urls);
+    if (contact == nullptr) continue;
+    members.back().quota_bytes = contact->status.dbsizequota();
+    members.back().used_bytes = contact->status.dbsizeinuse();
   }
   return members;
 }
@@ -221,6 +224,8 @@ Outcome<bool> Replacer::take(const ReplaceStep& step) {
       (!std::exchange(has_left_note_, true) || step.kind == Kind::remove)) {
     note_.try_to_leave(*contacts_.best()->client, context_.deadline());
   }
+  // The next run needs the note, because the leader may promote the restarted learner before it.
+  if (step.kind == Kind::lacks_quota) return Failure{kExitError, step.why};
   explain(step);
   if (step.kind == Kind::done) return true;
   const pb::StatusResponse& asked = contacts_.best()->status;
@@ -281,6 +286,7 @@ void Replacer::explain(const ReplaceStep& step) {
       return say(fmt::format("Removing {}. {}", member, step.why));
     case Kind::done:
       return say(fmt::format("Done: {} votes and has caught up.", member));
+    case Kind::lacks_quota:
     case Kind::unsafe:
       return;
   }

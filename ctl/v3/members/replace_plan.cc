@@ -1,11 +1,13 @@
 #include "ctl/v3/members/replace_plan.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "common/small_quota.h"
 #include "common/text/shell_word.h"
 #include "ctl/shell/text/member_name.h"
 
@@ -99,6 +101,23 @@ ReplaceStep retire(const SeenMembers& members, const SeenMember& old, std::strin
   return {StepKind::move_leader, **heir};
 }
 
+std::optional<ReplaceStep> quota_refusal(const SeenMembers& members, const SeenMember* fresh) {
+  if (fresh == nullptr || !fresh->is_learner) return std::nullopt;
+  const auto leader = std::ranges::find_if(members, &SeenMember::leads);
+  if (leader == members.end() || leader->quota_bytes == 0) return std::nullopt;
+  // The learner may not have all the data yet.
+  const std::int64_t data_bytes = std::max(leader->used_bytes, fresh->used_bytes);
+  if (!is_quota_too_small(data_bytes, fresh->quota_bytes, leader->quota_bytes)) {
+    return std::nullopt;
+  }
+  return ReplaceStep{
+      StepKind::lacks_quota, *fresh,
+      fmt::format("the data exceeds the quota of {}, so as a voter it would stop all writes. "
+                  "Restart it with --quota-backend-bytes={}, as the leader has, and run this "
+                  "command again",
+                  label_of(*fresh), leader->quota_bytes)};
+}
+
 ReplaceStep advance(const SeenMember* fresh, const Replacement& wish) {
   if (fresh == nullptr) return {wish.new_urls.empty() ? StepKind::await_join : StepKind::add};
   if (fresh->name.empty()) return {StepKind::await_start, *fresh};
@@ -114,6 +133,7 @@ Result<ReplaceStep> next_step(const SeenMembers& members, const Replacement& wis
   const SeenMember* const old = *found_old;
   const auto fresh = find_new(members, wish, old);
   if (!fresh) return fresh.error();
+  if (auto refusal = quota_refusal(members, *fresh)) return std::move(*refusal);
   ReplaceStep step = advance(*fresh, wish);
   if (old == nullptr) return step;
   if (old->is_learner || old->is_unreachable) {

@@ -26,6 +26,8 @@ struct SeenMember {
   bool has_caught_up = false;     // it has applied all that was committed at the look before
   bool is_unreachable = false;    // it does not respond, and the leader does not hear it either
   std::chrono::seconds uptime{};  // only check_first_run() needs it; zero if it is not known
+  std::int64_t quota_bytes = 0;   // negative: none; 0: not known
+  std::int64_t used_bytes = 0;
 };
 
 struct Replacement {
@@ -44,11 +46,12 @@ struct ReplaceStep {
     move_leader,     // to `member`
     remove,          //
     done,            // `member` is the new one
+    lacks_quota,     // as a voter, `member` would stop all writes
     unsafe,          // the next step would endanger the quorum
   };
   Kind kind = Kind::done;
   SeenMember member{};
-  std::string why{};  // for `remove` and `unsafe`
+  std::string why{};  // for `remove`, `lacks_quota` and `unsafe`
 };
 
 // Fails if the replacement cannot succeed, however long one waits.

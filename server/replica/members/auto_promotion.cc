@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/small_quota.h"
 #include "common/text/hex.h"
 #include "server/membership/reconfiguration.h"
 #include "server/replica/core/consensus.h"
@@ -63,16 +64,16 @@ void AutoPromotion::begin_round(MemberId id, Candidate& candidate) {
   candidate.round_began = round;
   candidate.was_heard = false;
   candidate.has_responded = false;
-  peers_.probe(id,
-               [this, id, round, earlier_goal](const Result<std::optional<Position>>& response) {
-                 const auto found = candidates_.find(id);
-                 if (found == candidates_.end() || found->second.round_began != round) return;
-                 found->second.has_responded = has_applied(response, earlier_goal);
-                 if (!response) return;
-                 const Position told = response->value_or(Position{});
-                 found->second.lacks_quota = membership::is_quota_too_small(
-                     told.data_bytes, told.quota_bytes, core_.config.quota_bytes);
-               });
+  peers_.probe(
+      id, [this, id, round, earlier_goal](const Result<std::optional<Position>>& response) {
+        const auto found = candidates_.find(id);
+        if (found == candidates_.end() || found->second.round_began != round) return;
+        found->second.has_responded = has_applied(response, earlier_goal);
+        if (!response) return;
+        const Position told = response->value_or(Position{});
+        found->second.lacks_quota =
+            is_quota_too_small(told.data_bytes, told.quota_bytes, core_.config.quota_bytes);
+      });
 }
 
 void AutoPromotion::promote_one() {

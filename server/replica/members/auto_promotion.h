@@ -8,7 +8,7 @@
 //
 // After three passed rounds in a row, the leader promotes it with the checks of `member promote`,
 // unless that would weaken the quorum (membership::promotion_weakens_quorum), or the learner's
-// quota is too small for the data (membership::is_quota_too_small).
+// quota is too small for the data (common/small_quota.h).
 // The count lives only in the leader's memory, so a new leader begins at zero.
 #pragma once
 

@@ -84,6 +84,46 @@ class SmallQuota(MistakeCase):
         text = self.await_finding("b has raised the alarm NOSPACE", a)
         self.assertIn(f"Restart b with {LARGE}", text)
 
+    def test_status_advises_the_larger_quota_before_the_alarm(self):
+        a, b = self.cluster("ab", LARGE)
+        a.put("large", "x" * 700_000)
+        b.stop()
+        b.start(SMALL)
+        text = self.await_finding("of its quota. At 100% the cluster refuses writes", a)
+        self.assertIn(f"Restart b with {LARGE}", text)
+        self.assertNotIn("Delete", text)
+
+    def held_back_joiner(self, *voters):
+        voters[0].put("large", "x" * 700_000)
+        joiner = self.joiner("new", SMALL, at=voters)
+        joiner.spawn()
+        self.await_finding("does not promote it while the data exceeds", *voters)
+        return joiner
+
+    def assert_replace_refuses(self, old, at):
+        before = members_at(at)
+        self.ctl(endpoints(at), "member", "replace", old.name, "new", status=1)
+        self.assertIn(f"Restart it with {LARGE}", self.stderr)
+        self.assertIn("run this command again", self.stderr)
+        self.assertEqual(members_at(at), before)
+
+    def test_replace_promotes_only_once_the_data_fits_the_quota(self):
+        a, b = self.cluster("ab", LARGE)
+        new = self.held_back_joiner(a, b)
+        self.assert_replace_refuses(b, at=a)
+        new.stop()
+        new.spawn(LARGE)
+        await_voters(a, ["a", "b", "new"])
+        self.ctl(endpoints(a), "member", "replace", "b", "new")
+        await_voters(a, ["a", "new"])
+
+    def test_replace_does_not_remove_a_dead_member_for_a_small_quota(self):
+        a, b, c = self.cluster("abc", LARGE)
+        lead(a, [a, b, c])
+        self.held_back_joiner(a, b)
+        c.kill()
+        self.assert_replace_refuses(c, at=a)
+
 
 class NewAddress(MistakeCase):
     def survivor(self):

@@ -112,6 +112,20 @@ class ReplacedCluster {
   Replacement wish_;
 };
 
+TEST_CASE("only a quota that is known to be too small stops a replacement") {
+  const auto step_with = [](std::int64_t leader_quota, std::int64_t learner_quota) {
+    const SeenMember leader{1, "old", {}, false, true, true, true, false, {}, leader_quota, 100};
+    const SeenMember learner{2, "new", {}, true, true, false, false, false, {}, learner_quota, 0};
+    return next_step({leader, learner}, {"old", "new", {}})->kind;
+  };
+  CHECK(step_with(200, 50) == ReplaceStep::Kind::lacks_quota);
+  CHECK(step_with(-1, 50) == ReplaceStep::Kind::lacks_quota);
+  CHECK(step_with(200, 150) == ReplaceStep::Kind::promote);
+  CHECK(step_with(50, 50) == ReplaceStep::Kind::promote);
+  CHECK(step_with(0, 50) == ReplaceStep::Kind::promote);
+  CHECK(step_with(200, 0) == ReplaceStep::Kind::promote);
+}
+
 TEST_CASE("a replacement never costs the quorum, and ends once the other members are well") {
   for (const std::uint64_t seed : test_seeds(3000)) {
     INFO("again: QUORATE_SEED=", seed, " ctl_test -tc='a replacement never costs*'");

@@ -213,7 +213,7 @@ Flags storage_flags(Config& c) {
       renamed("experimental-snapshot-catchup-entries",
               {"snapshot-catchup-entries", &c.raft.snapshot_catchup_entries,
                "Applied Raft log entries to keep in memory, so that slow followers can catch up. "
-               "Below the default, a leader keeps none on its disk for a silent member.",
+               "Below the default, a leader keeps none on its disk for an unreachable member.",
                g}),
       {"max-wals", &s.max_wals, "Number of WAL files to keep; 0 keeps all.", g},
       {"wal-segment-bytes", &s.wal_segment_bytes, "Maximum size of a WAL segment, in bytes.", g},

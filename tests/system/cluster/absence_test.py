@@ -22,7 +22,7 @@ class Absence(MemberCase):
         away = leader if is_leader_away else next(m for m in members if m is not leader)
         check_everywhere(members, {"filler": leader.get("filler")})
         away.stop()
-        earlier = len(away.lines("applied snapshot"))  # a founder that starts late gets one
+        earlier = len(away.lines("applied snapshot"))  # if its first start was late
         written = [(f"key/{number % 50}", str(number)) for number in range(ENTRIES)]
         leader_of([member for member in members if member is not away]).put_many(written)
         away.start()

@@ -1,5 +1,6 @@
 #include "server/backend/sqlite/scan_files.h"
 
+#include <array>
 #include <cstdint>
 #include <cstring>
 
@@ -14,51 +15,51 @@ namespace {
 // SQLite's default VFS is made for reads of one page, and this is the largest page size
 // (https://sqlite.org/limits.html). A read of 128 KB would return nothing.
 constexpr int kScanBytes = 64 * 1024;
+// A scan also steps back: the pages of a long value lie before the leaf that refers to them.
+constexpr std::size_t kScanBlocks = 4;
+constexpr std::uint64_t kNoBlock = ~std::uint64_t{0};
 
 // A file of the VFS (https://sqlite.org/vfs.html). SQLite allocates the memory for this struct and,
 // right after it, for the default VFS's file, which does the I/O.
 //
-// The read-ahead buffer stays valid until the transaction ends, because other connections write
-// their changes to the write-ahead file (https://sqlite.org/wal.html). Each transaction begins by
-// taking a lock, which clears the buffer.
+// The file is read in aligned blocks, so no two reads overlap. Block n has the place
+// n % kScanBlocks. It stays valid until the transaction ends, because other connections write their
+// changes to the write-ahead file (https://sqlite.org/wal.html). Each transaction begins by taking
+// a lock, which drops all blocks.
 struct ScanFile {
-  sqlite3_file base;       // must be first: SQLite knows only this member
-  std::uint64_t read_end;  // where the last read ended
-  std::uint64_t begin;     // the file offset of the read-ahead buffer
-  std::size_t size;        // valid bytes in the buffer
-  char* bytes;             // the buffer: kScanBytes from sqlite3_malloc
+  sqlite3_file base;                              // must be first: SQLite knows only this member
+  std::uint64_t read_end;                         // where the last read ended
+  std::array<std::uint64_t, kScanBlocks> blocks;  // the number of the block in each place
+  char* bytes;                                    // kScanBytes for each place, from sqlite3_malloc
 
   sqlite3_file* real() { return reinterpret_cast<sqlite3_file*>(this + 1); }
-  [[nodiscard]] bool holds(std::uint64_t offset, std::size_t count) const {
-    return offset >= begin && offset + count <= begin + size;
-  }
 };
 
 ScanFile& scan_file(sqlite3_file* file) {
   return *reinterpret_cast<ScanFile*>(file);
 }
 
-// False at the end of the file: there, pages are read one by one.
-bool read_ahead(ScanFile& file, std::uint64_t offset) {
-  const int read = file.real()->pMethods->xRead(file.real(), file.bytes, kScanBytes,
-                                                static_cast<sqlite3_int64>(offset));
-  file.begin = offset;
-  file.size = read == SQLITE_OK ? kScanBytes : 0;
-  return read == SQLITE_OK;
-}
-
 // Reads ahead only while the requested pages lie close together. A scan of sizes skips the pages of
-// long values, and reading those would be wasted.
+// long values, and reading those would be wasted. If a block cannot be read whole, as at the end of
+// the file, the page is read alone, and only its own error counts.
 int read_scanned(sqlite3_file* base, void* into, int count, sqlite3_int64 at) {
   ScanFile& file = scan_file(base);
   const auto offset = static_cast<std::uint64_t>(at);
   const auto size = static_cast<std::size_t>(count);
   const bool goes_on = offset >= file.read_end && offset < file.read_end + kScanBytes;
   file.read_end = offset + size;
-  if (!file.holds(offset, size) && !(goes_on && size <= kScanBytes && read_ahead(file, offset))) {
-    return file.real()->pMethods->xRead(file.real(), into, count, at);
+  const auto read = [real = file.real()](void* to, int bytes, std::uint64_t from) {
+    return real->pMethods->xRead(real, to, bytes, static_cast<sqlite3_int64>(from));
+  };
+  const std::uint64_t block = offset / kScanBytes;
+  const std::size_t within = offset % kScanBytes;
+  std::uint64_t& held = file.blocks[block % kScanBlocks];
+  char* const place = file.bytes + block % kScanBlocks * kScanBytes;
+  if (held != block && goes_on) {
+    held = read(place, kScanBytes, offset - within) == SQLITE_OK ? block : kNoBlock;
   }
-  std::memcpy(into, file.bytes + (offset - file.begin), size);
+  if (held != block || within + size > kScanBytes) return read(into, count, offset);
+  std::memcpy(into, place + within, size);
   return SQLITE_OK;
 }
 
@@ -70,7 +71,7 @@ auto pass_on(sqlite3_file* base, Args... args) {
 
 template <auto Method, class... Args>
 int forget_and_pass_on(sqlite3_file* base, Args... args) {
-  scan_file(base).size = 0;
+  scan_file(base).blocks.fill(kNoBlock);
   return pass_on<Method>(base, args...);
 }
 
@@ -120,13 +121,14 @@ int open_scanned(sqlite3_vfs* /*files*/, const char* name, sqlite3_file* base, i
   file.base.pMethods = nullptr;  // SQLite must not close the file if opening fails
   const int opened = system->xOpen(system, name, file.real(), flags, flags_out);
   if (opened != SQLITE_OK) return opened;
-  file.bytes = static_cast<char*>(sqlite3_malloc(kScanBytes));
+  file.bytes = static_cast<char*>(sqlite3_malloc64(kScanBlocks * kScanBytes));
   if (file.bytes == nullptr) {
     file.real()->pMethods->xClose(file.real());
     return SQLITE_NOMEM;
   }
   file.base.pMethods = &kScanMethods;
-  file.read_end = file.begin = file.size = 0;
+  file.read_end = 0;
+  file.blocks.fill(kNoBlock);
   return SQLITE_OK;
 }
 

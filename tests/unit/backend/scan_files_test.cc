@@ -1,5 +1,8 @@
 #include "server/backend/sqlite/scan_files.h"
 
+#include <filesystem>
+#include <fstream>
+
 #include <doctest/doctest.h>
 
 #include "server/backend/sqlite/sqlite.h"
@@ -34,5 +37,39 @@ TEST_CASE("a scan sees one moment, and the next one sees what was written meanwh
     (void)writer.checkpoint();  // copies only what the scan does not depend on
     CHECK(scan.number("SELECT sum(n) FROM t") == n * kRows);
     CHECK(scan.number("SELECT n FROM t WHERE rowid = 1") == n);
+  }
+}
+
+TEST_CASE("a scan reads each page about once, whatever the size of the values") {
+  const auto bytes_read = [] {
+    std::ifstream counts{"/proc/thread-self/io"};
+    std::string name;
+    std::uint64_t bytes = 0;
+    counts >> name >> bytes;
+    REQUIRE(name == "rchar:");
+    return bytes;
+  };
+  for (const int value_bytes : {256, 5'000, 15'000, 40'000, 100'000, 1'000'000}) {
+    CAPTURE(value_bytes);
+    const TempDir dir;
+    const std::string path = dir.file("table.db");
+    const int rows = 12'000'000 / value_bytes;
+    Database writer{path, Database::Access::write};
+    writer.execute("PRAGMA auto_vacuum = INCREMENTAL; PRAGMA synchronous = OFF");
+    writer.execute("CREATE TABLE t (value BLOB, n INTEGER)");
+    Statement insert{writer,
+                     "WITH RECURSIVE i(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM i WHERE x < ?1) "
+                     "INSERT INTO t SELECT zeroblob(?2), 1 FROM i"};
+    insert.bind(1, rows).bind(2, value_bytes).run();
+    const std::uint64_t file_bytes = std::filesystem::file_size(path);
+
+    // As in a snapshot, the first pass skips the values, and the second reads them.
+    for (const std::string pass : {"SELECT sum(n) FROM t", "SELECT sum(value > x'00') FROM t"}) {
+      CAPTURE(pass);
+      Database scan{path, Database::Access::scan};
+      const std::uint64_t before = bytes_read();
+      CHECK(scan.number(pass.c_str()) == rows);
+      CHECK(bytes_read() - before < file_bytes + file_bytes / 8);
+    }
   }
 }

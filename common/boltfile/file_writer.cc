@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "common/boltfile/format.h"
@@ -282,7 +283,7 @@ std::uint64_t FileWriter::database_bytes() const {
   return state_->database_bytes();
 }
 
-Result<std::string_view> FileWriter::next(std::size_t bytes) {
+Result<std::string> FileWriter::next(std::size_t bytes) {
   ENSURE(bytes > 0);
   State& state = *state_;
   if (state.failed) return *state.failed;
@@ -295,8 +296,17 @@ Result<std::string_view> FileWriter::next(std::size_t bytes) {
       return stepped.error();
     }
   }
-  const auto chunk = std::string_view{state.out}.substr(state.taken, bytes);
-  state.taken += chunk.size();
+  const std::size_t capacity = bytes + bytes / 2;
+  if (state.taken > 0 || state.out.size() < bytes || state.out.size() > capacity) {
+    std::string part = state.out.substr(state.taken, bytes);  // of a long leaf, or the last part
+    state.taken += part.size();
+    return part;
+  }
+  // The usual chunk is handed over, and only the few bytes beyond it are copied.
+  std::string chunk = std::exchange(state.out, {});
+  state.out.reserve(capacity);
+  state.out.append(chunk, bytes);
+  chunk.resize(bytes);
   return chunk;
 }
 

@@ -40,10 +40,10 @@ class FileWriter {
 
   [[nodiscard]] std::uint64_t database_bytes() const;
 
-  // Returns the next `bytes` bytes: fewer only at the end, and none after the end. The view is
-  // valid until the next call. Fails if a source fails, if keys are out of order, or if the pairs
-  // differ from those that plan() saw. After a failure, the output so far is useless.
-  Result<std::string_view> next(std::size_t bytes);
+  // Returns the next `bytes` bytes: fewer only at the end, and none after the end. Fails if a
+  // source fails, if keys are out of order, or if the pairs differ from those that plan() saw.
+  // After a failure, the output so far is useless.
+  Result<std::string> next(std::size_t bytes);
 
   // Passes the whole file to `sink` in chunks of `chunk_bytes`. Stops at the first error of the
   // writer or the sink.

@@ -12,6 +12,8 @@ namespace {
 
 // A length field alone reserves at most this much. Beyond that, memory grows as bytes arrive.
 constexpr std::size_t kReserveBytesMax = std::size_t{16} * 1024;
+// A message up to this size is reserved whole once it outgrows that, instead of in steps.
+constexpr std::size_t kWholeBytesMax = 4 * kReserveBytesMax;
 
 std::string quoted(std::string_view text) {
   return '"' + std::string{text} + '"';
@@ -39,7 +41,8 @@ Status FrameSplitter::feed(std::string_view bytes, const Take& take) {
       }
     }
     if (bytes.size() + message_.size() < message_bytes_) {
-      if (message_.empty()) message_.reserve(std::min(message_bytes_, kReserveBytesMax));
+      const bool is_outgrown = message_.size() + bytes.size() > kReserveBytesMax;
+      message_.reserve(std::min(message_bytes_, is_outgrown ? kWholeBytesMax : kReserveBytesMax));
       message_.append(bytes);
       return {};
     }

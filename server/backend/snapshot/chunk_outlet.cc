@@ -33,22 +33,24 @@ void ChunkOutlet::begin(std::uint64_t bytes) {
   timeout_ = kHeadStart;
 }
 
-Status ChunkOutlet::add(std::string_view chunk) {
+Status ChunkOutlet::add(std::string chunk) {
+  const std::uint64_t remaining = size_ - sent_ - chunk.size();
+  Result<Chunk> part = Chunk{std::move(chunk), remaining};
   if (!file_.is_open()) {
-    const Result<bool> is_passed = pass_on(chunk);
+    const Result<bool> is_passed = pass_on(part);
     if (!is_passed) return is_passed.error();
     if (*is_passed) return {};
   }
   const std::uint64_t offset = file_.size();
-  if (Status appended = file_.append(chunk); !appended) return appended;
+  if (Status appended = file_.append(part->bytes); !appended) return appended;
   // Left alone, the kernel would write gigabytes at once, and the WAL's syncs would wait for them.
   file_.write_back(offset);
   return {};
 }
 
-Result<bool> ChunkOutlet::pass_on(std::string_view chunk) {
-  Result<Chunk> part = Chunk{std::string{chunk}, size_ - sent_ - chunk.size()};
-  timeout_ = std::min(timeout_ + kTimeoutPerByte * std::ssize(chunk), kTimeoutMax);
+Result<bool> ChunkOutlet::pass_on(Result<Chunk>& part) {
+  const std::uint64_t remaining = part->remaining;
+  timeout_ = std::min(timeout_ + kTimeoutPerByte * std::ssize(part->bytes), kTimeoutMax);
   const auto latest = std::chrono::steady_clock::now() + timeout_;
   auto outcome = queue_.push(part, latest);
   timeout_ = latest - std::chrono::steady_clock::now();
@@ -58,7 +60,7 @@ Result<bool> ChunkOutlet::pass_on(std::string_view chunk) {
     outcome = queue_.push(part, std::chrono::steady_clock::now() + kLookInterval);
   }
   if (outcome == Pushed::closed) return given_up();
-  sent_ += chunk.size();
+  sent_ = size_ - remaining;
   return true;
 }
 

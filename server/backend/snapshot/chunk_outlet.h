@@ -13,7 +13,7 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
-#include <string_view>
+#include <string>
 #include <utility>
 
 #include "common/callback.h"
@@ -49,7 +49,7 @@ class ChunkOutlet {
 
   // Announces the snapshot's size. From now on the consumer's speed is measured.
   void begin(std::uint64_t bytes);
-  [[nodiscard]] Status add(std::string_view chunk);
+  [[nodiscard]] Status add(std::string chunk);
   // Call after the last add(). Sends the temporary file's content in chunks of `chunk_bytes`.
   [[nodiscard]] Status finish(std::size_t chunk_bytes);
   // Sends data that follows the snapshot, or the error that ends it.
@@ -66,8 +66,8 @@ class ChunkOutlet {
  private:
   static constexpr std::size_t kQueuedChunksMax = 32;
 
-  // False: the consumer is slow, and the rest of the snapshot goes to the file.
-  [[nodiscard]] Result<bool> pass_on(std::string_view chunk);
+  // False: the consumer is slow, so `part` and the rest of the snapshot go to the file.
+  [[nodiscard]] Result<bool> pass_on(Result<Chunk>& part);
   [[nodiscard]] Status look_at_disk();
 
   std::filesystem::path directory_;

@@ -164,6 +164,8 @@ EtcdSnapshot::EtcdSnapshot(const std::string& backend_path, const std::atomic<bo
       use_{use},
       database_{backend_path, Database::Access::scan},
       transaction_{database_} {
+  // No page is needed again for long, and so few pages stay in the CPU's cache.
+  database_.execute("PRAGMA cache_size = 32");
   verify_tables(database_);  // a transaction sees the state at its first read
 }
 

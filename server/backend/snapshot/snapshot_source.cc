@@ -31,8 +31,7 @@ class SnapshotSource::Snapshot {
   virtual ~Snapshot() = default;
   [[nodiscard]] virtual SnapshotMeta meta() = 0;
   [[nodiscard]] virtual std::uint64_t bytes() const = 0;
-  // Valid until the next call.
-  [[nodiscard]] virtual Result<std::string_view> next() = 0;
+  [[nodiscard]] virtual Result<std::string> next() = 0;
 };
 
 class SnapshotSource::EtcdFile final : public Snapshot {
@@ -50,7 +49,7 @@ class SnapshotSource::EtcdFile final : public Snapshot {
   }
   SnapshotMeta meta() override { return snapshot_.meta(); }
   std::uint64_t bytes() const override { return writer_->database_bytes(); }
-  Result<std::string_view> next() override { return writer_->next(kCopyChunkBytes); }
+  Result<std::string> next() override { return writer_->next(kCopyChunkBytes); }
 
  private:
   EtcdSnapshot snapshot_;
@@ -62,7 +61,7 @@ class SnapshotSource::Backend final : public Snapshot {
   explicit Backend(const std::string& backend_path) : snapshot_{backend_path} {}
   SnapshotMeta meta() override { return snapshot_.meta(); }
   std::uint64_t bytes() const override { return snapshot_.bytes(); }
-  Result<std::string_view> next() override { return snapshot_.next(); }
+  Result<std::string> next() override { return snapshot_.next(); }
 
  private:
   SqliteSnapshot snapshot_;
@@ -129,11 +128,11 @@ Status SnapshotSource::open(std::unique_ptr<Snapshot>& snapshot) {
 Status SnapshotSource::give(Snapshot& snapshot) {
   outlet_.begin(snapshot.bytes());
   for (std::uint64_t given = 0; given < snapshot.bytes();) {
-    const auto chunk = snapshot.next();
+    auto chunk = snapshot.next();
     if (!chunk) return chunk.error();
     if (chunk->empty()) return Error{Code::data_loss, "the copy of the backend is truncated"};
-    if (const Status added = outlet_.add(*chunk); !added) return added;
     given += chunk->size();
+    if (const Status added = outlet_.add(*std::move(chunk)); !added) return added;
   }
   return {};
 }

@@ -75,11 +75,13 @@ Status SnapshotSpool::make() {
     auto writer = snapshot.plan();
     if (!writer) return writer.error();
     outlet_.begin(writer->database_bytes());
-    const auto take = [this](std::string_view chunk) {
-      hash_.add(chunk);
-      return outlet_.add(chunk);
-    };
-    return writer->write_to(take, kChunkBytes);
+    for (;;) {
+      auto chunk = writer->next(kChunkBytes);
+      if (!chunk) return chunk.error();
+      if (chunk->empty()) return {};
+      hash_.add(*chunk);
+      if (Status added = outlet_.add(*std::move(chunk)); !added) return added;
+    }
   } catch (const SqliteError& error) {
     return error.as_failed_read();
   }

@@ -37,9 +37,9 @@ SqliteSnapshot::~SqliteSnapshot() {
   if (copy_ != nullptr) sqlite3_backup_finish(copy_);
 }
 
-std::string_view SqliteSnapshot::next() {
-  chunk_.clear();
+std::string SqliteSnapshot::next() {
   if (copy_ == nullptr) return {};
+  chunk_.reserve(kBackendChunkBytes);
   while (copy_ != nullptr && chunk_.size() < kBackendChunkBytes) copy_some();
   const bool is_last = copy_ == nullptr;
   check_rows(is_last ? std::numeric_limits<std::size_t>::max() : chunk_.size());
@@ -49,7 +49,7 @@ std::string_view SqliteSnapshot::next() {
     chunk_.resize(chunk_.size() + sizeof hash_);
     put_little_endian(hash_, &chunk_[chunk_.size() - sizeof hash_]);
   }
-  return chunk_;
+  return std::exchange(chunk_, {});
 }
 
 // After a failure, every later call fails too.

@@ -39,8 +39,8 @@ class SqliteSnapshot {
 
   [[nodiscard]] SnapshotMeta meta() { return meta_of(backend_); }
   [[nodiscard]] std::uint64_t bytes() const { return file_bytes_ + kBackendChecksumBytes; }
-  // The next chunk, of about 128 KiB. Valid until the next call. Empty after the end.
-  [[nodiscard]] std::string_view next();
+  // The next chunk, of about 128 KiB. Empty after the end.
+  [[nodiscard]] std::string next();
 
  private:
   [[nodiscard]] bool take(std::uint64_t offset, std::string_view bytes);

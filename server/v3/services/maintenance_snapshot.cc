@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/sys/transfer_slice.h"
 #include "common/wire.h"
 #include "server/auth/errors.h"
 #include "server/http/pause.h"
@@ -24,6 +25,9 @@ using replica::SnapshotStream;
 constexpr std::size_t kSnapshotsMax = 4;
 // etcd sends this many bytes in one message.
 constexpr std::size_t kBlobBytes = 32 * 1024;
+// A connection's thread reports its progress through the main loop, so one backlog is sent in each
+// turn of that loop. Therefore the backlog grows with the last wait, up to this size.
+constexpr std::size_t kUnsentBytesMax = std::size_t{2} << 20;
 
 }  // namespace
 
@@ -40,7 +44,9 @@ class SnapshotResponder final : public net::Counted<SnapshotResponder> {
     call_->on_cancelled([this] { end(); });
     call_->on_writable([this] {
       pause_.end();
-      if (std::exchange(is_paused_, false)) ask();
+      if (!std::exchange(is_paused_, false)) return;
+      slice_.begin();
+      ask();
     });
     // The snapshot must contain every write that was acknowledged before this request.
     services_.replica.when_written([self = boost::intrusive_ptr{this}] {
@@ -84,8 +90,10 @@ class SnapshotResponder final : public net::Counted<SnapshotResponder> {
       return end();
     }
     send(*chunk);
-    is_paused_ = call_->is_backlogged();
+    is_paused_ =
+        call_->is_backlogged() && call_->unsent_bytes() >= std::min(slice_.left(), kUnsentBytesMax);
     if (!is_paused_) return ask();
+    slice_.give_way();
     pause_.begin([this] {
       const bool is_space_awaited = services_.replica.quota().is_disk_full();
       if (pause_.is_stalled_for(services_.limits.response_timeout) ||
@@ -127,6 +135,7 @@ class SnapshotResponder final : public net::Counted<SnapshotResponder> {
   LastingCaller caller_{services_, *call_, [this] { check_again(); }};
   std::unique_ptr<SnapshotStream> stream_;
   bool is_paused_ = false;
+  TransferSlice slice_;
   http::Pause pause_{call_->holder(), call_->timers()};
   boost::intrusive_ptr<SnapshotResponder> self_;  // while it runs
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <optional>
+#include <set>
 #include <span>
 
 #include "ctl/v3/client/key_range.h"
@@ -44,6 +45,9 @@ Result<bool> visit_with_origins(Store& store, std::span<const Change> changes, V
 //   2. Create another watch. etcd does that only when no pass is under way.
 //   3. Wait for the events that the pass may have queued.
 //   4. Get a progress notification.
+//
+// Every release of Quorate holds the notification back until the watch has caught up, so there the
+// last step is enough.
 class PastWatch {
  public:
   PastWatch(Store& store, const Scope& scope, std::int64_t first, std::int64_t last)
@@ -84,12 +88,34 @@ class PastWatch {
 
   void time_out() { error_ = Error{Code::deadline_exceeded, "context deadline exceeded"}; }
 
+  // Only Quorate has the service Inspect. A cluster may have members of both kinds, and calls go
+  // round robin, so this asks until the stream's member responds, or another one responds twice.
+  bool is_served_by_quorate() {
+    if (is_quorate_) return *is_quorate_;
+    is_quorate_ = false;
+    std::set<std::uint64_t> others;
+    for (;;) {
+      std::optional<Result<quoratepb::TimesResponse>> response;
+      const auto call = store_.client().core().start(
+          rpc::kTimes, quoratepb::TimesRequest{}, {.deadline = store_.deadline()},
+          [&](Result<quoratepb::TimesResponse> result) { response = std::move(result); });
+      await([&] { return response.has_value(); }, store_.deadline());
+      if (!is_quorate_ || !response || !*response) return false;
+      const std::uint64_t member = (*response)->header().member_id();
+      if (member == member_) return *(is_quorate_ = true);
+      if (!others.insert(member).second) return false;
+    }
+  }
+
   bool has_caught_up() {
     const std::uint64_t before = changes_;
     const auto is_disturbed = [&] { return changes_ != before; };
-    if (await(is_disturbed, soon())) return false;
-    cancel(create(0));
-    if (!await_creations() || await(is_disturbed, soon())) return false;
+    if (!is_served_by_quorate()) {
+      if (await(is_disturbed, soon())) return false;
+      cancel(create(0));
+      if (!await_creations() || await(is_disturbed, soon())) return false;
+    }
+    if (is_over() || is_disturbed()) return false;
     progress_ = 0;
     pb::WatchRequest request;
     request.mutable_progress_request();
@@ -106,6 +132,7 @@ class PastWatch {
 
   void on_opened() {
     is_open_ = true;
+    is_quorate_.reset();
     uncreated_ = 0;
     watch_past();
   }
@@ -151,6 +178,7 @@ class PastWatch {
       }
     } else if (response->created()) {
       --uncreated_;
+      member_ = response->header().member_id();
     } else if (response->events().empty()) {
       progress_ = response->header().revision();
     } else if (response->watch_id() == past_id_) {
@@ -183,9 +211,11 @@ class PastWatch {
   Past found_;
   std::vector<Change> fragments_;  // of a response that may end within a revision
   std::optional<Error> error_;
-  std::int64_t next_;          // the first revision that the watch has not covered
-  std::int64_t progress_ = 0;  // the revision of the last progress notification
-  std::uint64_t changes_ = 0;  // counts what makes the proof begin again
+  std::int64_t next_;               // the first revision that the watch has not covered
+  std::int64_t progress_ = 0;       // the revision of the last progress notification
+  std::uint64_t changes_ = 0;       // counts what makes the proof begin again
+  std::uint64_t member_ = 0;        // that serves the stream
+  std::optional<bool> is_quorate_;  // of that member; nothing until it has been asked
   bool is_open_ = false;
   int uncreated_ = 0;  // watches whose creation the server has not confirmed
   std::int64_t last_id_ = 0;

@@ -14,8 +14,8 @@ struct Past {
   bool is_compacted = false;    // the history does not reach back to the first revision
 };
 
-// The changes from revision `first` to `last`. This is quick if one of the keys has changed at or
-// after `last`. Requires: revision `last` exists.
+// The changes from revision `first` to `last`. Against etcd, this is quick only if one of the keys
+// has changed at or after `last`. Requires: revision `last` exists.
 Result<Past> watch_past(Store& store, const Scope& scope, std::int64_t first, std::int64_t last);
 
 }  // namespace quorate::ctl::browse

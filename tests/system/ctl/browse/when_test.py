@@ -45,6 +45,12 @@ class Log(WhenCase):
             found = self.json("log", "l/", "--limit", limit, "--to-revision", first + 2)
             self.assertEqual((len(found["changes"]), found["more"]), (limit, more))
 
+    def test_a_quiet_prefix_is_complete_although_its_watch_needs_many_responses(self):
+        keys = [f"q/{number:02}" for number in range(40)]
+        expected = [(self.put(key, "v" * 500_000), "created", key) for key in keys]
+        self.put("other")
+        self.assertEqual(self.log("q/", "--limit", len(keys)), expected[::-1])
+
     def test_a_script_learns_that_a_compaction_has_cut_the_list(self):
         first, _, kept = (self.put("c/key") for _ in range(3))
         self.compact(kept)

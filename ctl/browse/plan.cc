@@ -6,7 +6,6 @@
 
 #include "common/client/errors.h"
 #include "ctl/browse/text/shown.h"
-#include "ctl/v3/client/kube_objects.h"
 
 namespace quorate::ctl::browse {
 namespace {
@@ -137,28 +136,28 @@ Status Plan::add_deletion(Subject subject, const std::string& key, std::int64_t 
 Status Plan::add(Subject subject, pb::TxnRequest step, std::size_t response_bytes) {
   const int operations = std::max(step.compare_size(), step.success_size());
   const std::size_t bytes = step.ByteSizeLong() + response_bytes;
-  const bool may_share = subject == Subject::key && last_subject_ == Subject::key;
-  last_subject_ = subject;
-  const auto transactions = static_cast<std::size_t>(batch_.success_size()) + (may_share ? 0 : 1);
+  const std::size_t transactions = batch_.txns().size() + (batch_.needs_new_txn(subject) ? 1 : 0);
   if (batch_operations_ + operations > kOperationsMax || batch_bytes_ + bytes > kBatchBytesMax ||
       transactions > v3::kTransactionsInFlightMax) {
     if (Status closed = close_batch(); !closed) return closed;
   }
-  if (!may_share || batch_.success().empty()) batch_.add_success();
-  pb::TxnRequest& steps = *batch_.mutable_success()->rbegin()->mutable_request_txn();
-  *steps.add_success()->mutable_request_txn() = std::move(step);
+  batch_.add(subject, std::move(step));
   batch_operations_ += operations;
   batch_bytes_ += bytes;
   return {};
 }
 
 Status Plan::close_batch() {
-  if (batch_.success().empty()) return {};
-  const std::string bytes = batch_.SerializeAsString();
-  batch_ = {};
+  if (batch_.txns().empty()) return {};
+  pb::TxnRequest batch;
+  for (auto& steps : batch_.txns()) {
+    pb::TxnRequest& txn = *batch.add_success()->mutable_request_txn();
+    for (pb::TxnRequest& step : steps) *txn.add_success()->mutable_request_txn() = std::move(step);
+  }
+  batch_ = v3::ObjectSplitter<pb::TxnRequest>{v3::TxnOrder::kept};
   batch_operations_ = 0;
   batch_bytes_ = 0;
-  return batches_.add(bytes);
+  return batches_.add(batch.SerializeAsString());
 }
 
 Status Plan::carry_out(Store& store, Report report, Written written) {

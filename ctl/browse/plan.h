@@ -10,6 +10,7 @@
 #include "common/function_ref.h"
 #include "ctl/browse/read/spool.h"
 #include "ctl/browse/read/store.h"
+#include "ctl/v3/client/kube_objects.h"
 
 namespace quorate::ctl::browse {
 
@@ -30,8 +31,7 @@ enum class StepResult : std::uint8_t {
 // made.
 [[nodiscard]] std::optional<StepResult> result_of(const Result<pb::TxnResponse>& response);
 
-// What a step changes.
-enum class Subject : bool { key, kube_object };
+using v3::Subject;
 
 class Plan {
  public:
@@ -59,12 +59,11 @@ class Plan {
  private:
   Status close_batch();
 
-  // The transactions that will be in flight together. Each is nested here, and so are its steps.
-  pb::TxnRequest batch_;
-  Subject last_subject_ = Subject::key;
+  // The steps of the transactions that will be in flight together.
+  v3::ObjectSplitter<pb::TxnRequest> batch_{v3::TxnOrder::kept};
   int batch_operations_ = 0;
   std::size_t batch_bytes_ = 0;
-  Spool batches_;  // those before it
+  Spool batches_;  // those before it; a batch nests its transactions, and they nest their steps
 };
 
 }  // namespace quorate::ctl::browse

@@ -91,8 +91,7 @@ Status CopyPlan::add_step(const browse::Entry& source, const std::string& to,
   if (whole_bytes_ > whole_bytes_max_) whole_.reset();
   if (whole_) whole_->MergeFrom(step);
   if (options_.is_dry_run) return {};
-  return steps_.add(is_object ? browse::Subject::kube_object : browse::Subject::key,
-                    std::move(step));
+  return steps_.add(v3::subject_of(is_object), std::move(step));
 }
 
 // The condition that no key of the range has been put since the reading. It misses deletions.

@@ -206,8 +206,8 @@ Status MatchDeletion::add_steps(const std::vector<browse::Entry>& entries) {
     each_.set_key(keys[i]);
     pb::TxnRequest step;
     *step.add_success()->mutable_request_delete_range() = each_;
-    Status added = plan_.add((*objects)[i] ? browse::Subject::kube_object : browse::Subject::key,
-                             std::move(step), static_cast<std::size_t>(entries[i].size));
+    Status added = plan_.add(v3::subject_of((*objects)[i]), std::move(step),
+                             static_cast<std::size_t>(entries[i].size));
     if (!added) return added;
   }
   return {};

@@ -96,17 +96,17 @@ Status BatchWriter::flush() {
   for (std::span<const Entry> rest = waiting_; !rest.empty();) {
     const auto batch = rest.first(fitting(rest));
     auto puts = compare(batch);
-    std::vector<Put> others;
-    std::vector<Put> objects;
+    v3::ObjectSplitter<Put> splitter{v3::TxnOrder::keys_first};
     if (puts) {
-      for (const Put& put : *puts) (put.is_object ? objects : others).push_back(put);
+      for (const Put& put : *puts) splitter.add(v3::subject_of(put.is_object), put);
     }
-    if (const Status done = puts ? put_together(others) : Status{puts.error()}; !done) {
+    const auto txns = splitter.txns();
+    if (const Status done = puts ? put_together(txns.front()) : Status{puts.error()}; !done) {
       if (Status shrunk = shrink_batches(batch, done.error()); !shrunk) return shrunk;
       continue;
     }
     counts_.unchanged += batch.size() - puts->size();
-    if (Status done = put_objects(objects); !done) return done;
+    if (Status done = put_objects(txns.subspan(1)); !done) return done;
     rest = rest.subspan(batch.size());
   }
   waiting_.clear();
@@ -212,20 +212,22 @@ Status BatchWriter::put_together(std::span<const Put> puts) {
 }
 
 // The error names the first object that has failed. Later objects may have been written.
-Status BatchWriter::put_objects(std::span<const Put> puts) {
+Status BatchWriter::put_objects(std::span<const std::vector<Put>> txns) {
   const auto failure = [&](std::size_t i, const Error& error) {
-    return batch_failure({puts[i].entry, 1}, error);
+    return batch_failure({txns[i].front().entry, 1}, error);
   };
-  if (options_.mode == Mode::only_count || puts.size() < 2) {
-    const Status done = put_together(puts);
-    return done ? done : failure(0, done.error());
+  if (options_.mode == Mode::only_count || txns.size() < 2) {
+    for (const auto& puts : txns) {
+      if (const Status done = put_together(puts); !done) return failure(0, done.error());
+    }
+    return {};
   }
   v3::WriteLeases leases{client_, options_.timeout};
-  auto all = request_for(puts, leases);
-  if (!all) return failure(0, all.error());
   std::vector<pb::TxnRequest> requests;
-  for (pb::RequestOp& put : *all->mutable_success()) {
-    *requests.emplace_back().add_success() = std::move(put);
+  for (const auto& puts : txns) {
+    auto request = request_for(puts, leases);
+    if (!request) return failure(0, request.error());
+    requests.push_back(std::move(*request));
   }
   const auto results = v3::send_each(client_, requests, options_.timeout);
   Status done;
@@ -234,7 +236,7 @@ Status BatchWriter::put_objects(std::span<const Put> puts) {
     Status put = results[i] ? Status{} : Status{results[i].error()};
     if (client::is_too_large(put.error())) put = send(requests[i]);  // a Put is a few bytes shorter
     if (put || v3::is_outcome_unknown(put.error())) may_use_leases = true;
-    if (put) count(puts[i]);
+    if (put) count(txns[i].front());
     if (done && !put) done = failure(i, put.error());
   }
   if (may_use_leases) {

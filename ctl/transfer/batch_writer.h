@@ -73,7 +73,7 @@ class BatchWriter {
   Status flush();
   Result<std::vector<Put>> compare(std::span<const Entry> batch);
   Status put_together(std::span<const Put> puts);
-  Status put_objects(std::span<const Put> puts);
+  Status put_objects(std::span<const std::vector<Put>> txns);
   Result<v3::pb::TxnRequest> request_for(std::span<const Put> puts, v3::WriteLeases& leases);
   Status shrink_batches(std::span<const Entry> batch, const Error& refusal);
   void count(const Put& put);

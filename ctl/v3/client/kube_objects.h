@@ -11,6 +11,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "ctl/v3/client/client.h"
@@ -28,6 +29,52 @@ inline constexpr std::string_view kRegistry = "/registry/";  // the API server's
 // each call.
 Result<std::vector<bool>> find_kube_objects(Client& client, const std::vector<std::string>& keys,
                                             std::optional<std::chrono::nanoseconds> timeout);
+
+// What a change writes or deletes.
+enum class Subject : bool { key, kube_object };
+
+enum class TxnOrder : bool {
+  kept,        // only neighbouring keys share a transaction
+  keys_first,  // the first transaction has all keys, and is empty if there are none
+};
+
+// Distributes changes over transactions, so that each object has one of its own.
+template <class Change>
+class ObjectSplitter {
+ public:
+  using Txn = std::vector<Change>;
+
+  explicit ObjectSplitter(TxnOrder order) : order_{order} {
+    if (order == TxnOrder::keys_first) begin_txn(Subject::key);
+  }
+
+  [[nodiscard]] bool needs_new_txn(Subject subject) const {
+    return subject == Subject::kube_object || !shared_;
+  }
+  void add(Subject subject, Change change) {
+    Txn& txn = needs_new_txn(subject) ? begin_txn(subject) : txns_[*shared_];
+    txn.push_back(std::move(change));
+  }
+  [[nodiscard]] std::span<Txn> txns() { return txns_; }
+
+ private:
+  Txn& begin_txn(Subject subject) {
+    if (subject == Subject::key) {
+      shared_ = txns_.size();
+    } else if (order_ == TxnOrder::kept) {
+      shared_.reset();
+    }
+    return txns_.emplace_back();
+  }
+
+  TxnOrder order_;
+  std::vector<Txn> txns_;
+  std::optional<std::size_t> shared_;  // the transaction that takes the next key
+};
+
+[[nodiscard]] constexpr Subject subject_of(bool is_object) {
+  return is_object ? Subject::kube_object : Subject::key;
+}
 
 // Tells the reader of a plan that this command, such as "undo", is not atomic.
 void note_separate_revisions(std::string_view command, std::ostream& err);

@@ -53,15 +53,18 @@ Result<std::vector<pb::TxnRequest>> separate_objects(Client& destination, pb::Tx
   const auto found = find_kube_objects(destination, deleted, std::nullopt);
   if (!found) return found.error();
   auto next_found = found->begin();
-  std::vector<pb::TxnRequest> parts(1);
+  ObjectSplitter<pb::RequestOp> splitter{TxnOrder::keys_first};
   for (pb::RequestOp& op : *changes.mutable_success()) {
     const bool is_object = op.has_request_put()
                                ? is_kube_object(op.request_put().key(), op.request_put().value())
                                : next_found != found->end() && *next_found++;
-    pb::TxnRequest& part = is_object ? parts.emplace_back() : parts.front();
-    *part.add_success() = std::move(op);
+    splitter.add(subject_of(is_object), std::move(op));
   }
-  if (parts.front().success().empty()) parts.erase(parts.begin());
+  std::vector<pb::TxnRequest> parts;
+  for (auto& ops : splitter.txns()) {
+    if (!ops.empty()) parts.emplace_back();
+    for (pb::RequestOp& op : ops) *parts.back().add_success() = std::move(op);
+  }
   return parts;
 }
 

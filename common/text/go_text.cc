@@ -213,7 +213,7 @@ Result<std::uint64_t> parse_go_uint(std::string_view text, std::uint64_t max) {
         is_too_large || value > (std::numeric_limits<std::uint64_t>::max() - digit) / base;
     value = value * base + digit;
   }
-  if (is_too_large || value > max) return bad("value out of range");
+  if (is_too_large || value > max) return Error{Code::out_of_range, "value out of range"};
   return value;
 }
 

@@ -98,7 +98,7 @@ class ArchiveSearch {
   void add_later(const Dated& later, StartId writer);
   [[nodiscard]] bool is_small_step(Clock::Wall time, StartId writer) const;
   [[nodiscard]] std::string point_at(Index index) const;
-  [[nodiscard]] std::string name_states(const Reading& earliest, const Reading& latest) const;
+  void name_states(const Reading& earliest, const Reading& latest, TimePlace& place) const;
 
   const History& history_;
   const Wanted& wanted_;
@@ -206,15 +206,20 @@ std::string ArchiveSearch::point_at(Index index) const {
   return point_of(history_, {.first = {}, .last = {index, {}, {}}});
 }
 
-std::string ArchiveSearch::name_states(const Reading& earliest, const Reading& latest) const {
+void ArchiveSearch::name_states(const Reading& earliest, const Reading& latest,
+                                TimePlace& place) const {
   const std::string last = std::to_string(latest.revision.value());
-  if (earliest.index < history_.snapshots.front().point.index)
-    return "revision " + last + " or any before";
-  if (earliest.revision != latest.revision)
-    return revision_range(earliest.revision, latest.revision);
-  return fmt::format(
-      "the restore point {} or {}, which have revision {}, and differ in leases, users or v2 keys",
-      point_at(earliest.index), point_at(latest.index), last);
+  if (earliest.index < history_.snapshots.front().point.index) {
+    place.readings = "revision " + last + " or any before";
+  } else if (earliest.revision != latest.revision) {
+    place.readings = revision_range(earliest.revision, latest.revision);
+  } else {
+    place.has_points = true;
+    place.readings = fmt::format(
+        "the restore point {} or {}, which have revision {}, and differ in leases, users or v2 "
+        "keys",
+        point_at(earliest.index), point_at(latest.index), last);
+  }
 }
 
 TimePlace ArchiveSearch::finish() {
@@ -230,8 +235,7 @@ TimePlace ArchiveSearch::finish() {
   if (earliest.change_count == latest.change_count) return place;
   place.latest = latest.index;
   if (latest.index < history_.snapshots.front().point.index) return place;
-  place.readings = name_states(earliest, latest);
-  place.has_points = place.readings.starts_with("the restore point");
+  name_states(earliest, latest, place);
   place.is_unknown = has_large_step_ || earliest.future_count != latest.future_count;
   return place;
 }

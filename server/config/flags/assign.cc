@@ -24,7 +24,7 @@ Error bad(std::string_view what, std::string_view forms) {
 
 // Go's flag package words these errors in its own way.
 Error value_error(const Error& error, std::string_view forms) {
-  return error.message == "value out of range" ? error : bad("parse error", forms);
+  return error.code == Code::out_of_range ? error : bad("parse error", forms);
 }
 
 template <class T>

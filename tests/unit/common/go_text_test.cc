@@ -85,6 +85,7 @@ TEST_CASE("an integer with bad syntax and one out of range get different errors"
   CHECK(parse_go_int("-9223372036854775809").error().message == "value out of range");
   CHECK(parse_go_uint("18446744073709551616").error().message == "value out of range");
   CHECK(parse_go_uint("4294967296", UINT32_MAX).error().message == "value out of range");
+  CHECK(parse_go_int("9223372036854775808").error().code == Code::out_of_range);
   CHECK(parse_go_uint("18446744073709551616x").error().message == "invalid syntax");
 }
 

@@ -33,7 +33,9 @@ import figures_pages  # noqa: E402
 from support.etcd import require  # noqa: E402
 from support.page import Failure, Page, check_links  # noqa: E402
 from support.ports import free_port  # noqa: E402
+from support.preload import showing_cpus  # noqa: E402
 from support.program import skip  # noqa: E402
+from support.server import Server  # noqa: E402
 from support.waiting import Wrong, wait_for_listener  # noqa: E402
 
 WAIT_SECONDS = 60
@@ -144,6 +146,7 @@ class Shell:
                        if not name.startswith(("ETCD_", "ETCDCTL_", "QUORATECTL_"))}
         environment.update(PATH=path + ":" + os.environ["PATH"], LC_ALL="C.UTF-8",
                            XDG_CONFIG_HOME=os.path.join(directory, ".config"))
+        environment = showing_cpus(Server.cpus, environment)
         reading, writing = os.openpty() if is_terminal else os.pipe()
         if is_terminal:
             tty.setraw(writing)

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstdlib>
+#include <cstring>
 #include <fcntl.h>
 #include <fstream>
 #include <spawn.h>
@@ -17,6 +18,36 @@
 namespace quorate::test {
 
 namespace fs = std::filesystem;
+
+namespace {
+
+// This process's environment, in which a server sees eight CPUs (tests/support/cpus.c).
+std::vector<std::string> showing_cpus() {
+  const auto inherited = [](const char* name) {
+    const char* value = std::getenv(name);
+    return std::string{name} + '=' + (value == nullptr ? "" : value);
+  };
+  // AddressSanitizer would insist on being the first library.
+  std::vector<std::string> variables{inherited("LD_PRELOAD") + " " CPUS_LIBRARY,
+                                     inherited("ASAN_OPTIONS") + ":verify_asan_link_order=0",
+                                     "SHOWN_CPUS=8"};
+  for (char** each = ::environ; *each != nullptr; ++each) {
+    const std::string_view name{*each, std::strcspn(*each, "=")};
+    if (name != "LD_PRELOAD" && name != "ASAN_OPTIONS" && name != "SHOWN_CPUS") {
+      variables.emplace_back(*each);
+    }
+  }
+  return variables;
+}
+
+std::vector<char*> pointers_to(std::vector<std::string>& texts) {
+  std::vector<char*> pointers;
+  for (std::string& text : texts) pointers.push_back(text.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+}  // namespace
 
 std::optional<fs::path> peer_program(const std::string& name) {
   const char* peers = std::getenv("QUORATE_PEERS");
@@ -57,16 +88,17 @@ struct EtcdProcess::State {
   void start() {
     ENSURE(pid < 0);
     std::vector<std::string> words = arguments();
-    std::vector<char*> argv;
-    for (std::string& word : words) argv.push_back(word.data());
-    argv.push_back(nullptr);
+    std::vector<std::string> variables = showing_cpus();
+    const std::vector<char*> argv = pointers_to(words);
+    const std::vector<char*> envp = pointers_to(variables);
+    char* const* environment = options.program.empty() ? ::environ : envp.data();
     posix_spawn_file_actions_t actions;
     ENSURE(posix_spawn_file_actions_init(&actions) == 0);
     const std::string log = log_path();
     posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0);
     posix_spawn_file_actions_addopen(&actions, 1, log.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0600);
     posix_spawn_file_actions_adddup2(&actions, 1, 2);
-    ENSURE(::posix_spawn(&pid, argv[0], &actions, nullptr, argv.data(), ::environ) == 0);
+    ENSURE(::posix_spawn(&pid, argv[0], &actions, nullptr, argv.data(), environment) == 0);
     posix_spawn_file_actions_destroy(&actions);
   }
 

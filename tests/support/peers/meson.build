@@ -1,3 +1,10 @@
+# With the suffix .so, Meson would link this library into the tests.
+cpus_library = custom_target(
+  input : '../cpus.c',
+  output : 'cpus.preload',
+  command : [cpp.cmd_array(), '-shared', '-fPIC', '-xc', '@INPUT@', '-o', '@OUTPUT@', '-ldl'],
+)
+
 # Real servers and their certificates, for the tests that need them.
 peers_lib = static_library(
   'peers',
@@ -5,6 +12,8 @@ peers_lib = static_library(
   'command.cc',
   'etcd_process.cc',
   'port.cc',
+  cpus_library,
+  cpp_args : '-DCPUS_LIBRARY="@0@"'.format(cpus_library.full_path()),
   include_directories : root_inc,
   dependencies : [common_dep, openssl_dep],
 )

@@ -19,6 +19,7 @@
 #include "ctl/shell/io/terminal.h"
 #include "ctl/shell/newcomer.h"
 #include "ctl/shell/paths.h"
+#include "ctl/shell/text/go_number.h"
 #include "ctl/tree.h"
 #include "ctl/v2/commands/program.h"
 #include "ctl/v3/next_step.h"
@@ -91,6 +92,26 @@ bool ends_before_value(Command& root, const std::vector<std::string>& words, boo
     if (const auto flag = (found ? *found->command : root).find_flag(last)) return !flag->is_bool();
   }
   return v2::takes_value(last);
+}
+
+// A negative lease ID looks like a flag, so this moves it behind "--". As it is printed, it begins
+// with a digit or fills 16 columns, which tells it from -d.
+std::vector<std::string> with_lease_id_last(const Command& command,
+                                            std::vector<std::string> words) {
+  if (command.about().use.find("<leaseID>") == std::string::npos) return words;
+  for (auto word = words.begin(); word != words.end() && *word != "--"; ++word) {
+    if (!word->starts_with('-')) continue;
+    if (parse_int(*word, 16) && (parse_int(word->substr(0, 2), 10) || word->size() == 16)) {
+      std::string id = std::move(*word);
+      words.erase(word);
+      if (std::ranges::count(words, "--") == 0) words.emplace_back("--");
+      words.push_back(std::move(id));
+      break;
+    }
+    const auto flag = command.find_flag(*word);
+    if (flag && !flag->is_bool() && ++word == words.end()) break;
+  }
+  return words;
 }
 
 // In `--prefix true`, the second word is an argument, which may be why the command has failed.
@@ -224,7 +245,7 @@ int run_program(const std::string& program, std::vector<std::string> words,
   const auto found = find_command(*root, words);
   if (!found) return report(with_boolean_advice(found.error(), *root, words), err);
   Command& command = *found->command;
-  auto parsed = command.parse(found->rest);
+  auto parsed = command.parse(with_lease_id_last(command, found->rest));
   if (!parsed) return report(flag_failure(command, parsed.error().message), err);
   if (const auto checked = check_locked_command(command, found->rest, parsed->positionals, err);
       !checked) {

@@ -10,6 +10,7 @@
 #include "common/tls/names.h"
 #include "common/tls/strength.h"
 #include "common/tls/verify.h"
+#include "ctl/shell/text/shown.h"
 #include "ctl/v3/context.h"
 
 namespace quorate::ctl::migrate {
@@ -126,7 +127,7 @@ Outcome<CertificateFindings> check_certificates(v3::Context& context) {
     if (member.name().empty()) continue;  // it has not started
     const auto fetch = [&](const std::string& url, bool is_peer) {
       if (!url.starts_with("https://")) return;
-      all.emplace_back(context.loop(), *unverified, member.name(), url, is_peer);
+      all.emplace_back(context.loop(), *unverified, shown(member.name()), url, is_peer);
     };
     for (const std::string& url : member.peerurls()) fetch(url, true);
     for (const std::string& url : member.clienturls()) fetch(url, false);

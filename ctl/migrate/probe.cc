@@ -11,6 +11,7 @@
 #include "common/json/reader.h"
 #include "common/version.h"
 #include "ctl/shell/io/progress_line.h"
+#include "ctl/shell/text/shown.h"
 #include "ctl/v3/client/http_get.h"
 #include "ctl/v3/client/status_alarms.h"
 #include "ctl/v3/context.h"
@@ -79,7 +80,7 @@ Probe ClusterProber::run(const pb::MemberListResponse& list) {
 }
 
 ClusterProber::Asked ClusterProber::meet(const pb::Member& member) {
-  Asked out{{.id = member.id(), .name = member.name(), .is_learner = member.islearner()}};
+  Asked out{{.id = member.id(), .name = shown(member.name()), .is_learner = member.islearner()}};
   MemberFacts& facts = out.facts;
   if (facts.name.empty()) facts.name = fmt::format("{:x}", facts.id);
   progress_.show("asking " + facts.name);

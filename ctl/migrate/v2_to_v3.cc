@@ -5,6 +5,7 @@
 
 #include "ctl/migrate/commands.h"
 #include "ctl/migrate/v2_keys.h"
+#include "ctl/shell/text/shown.h"
 #include "ctl/transfer/batch_writer.h"
 #include "ctl/v2/keys.h"
 #include "ctl/v3/client_command.h"
@@ -116,7 +117,7 @@ Outcome<v2::Node> V2ToV3::read_tree(v3::Context& context, const std::string& dir
   for (const std::string& endpoint : v2_endpoints_.empty() ? config->endpoints : v2_endpoints_) {
     const bool has_scheme =
         endpoint.find("://") != std::string::npos || endpoint.starts_with("unix");
-    settings.endpoints.push_back(has_scheme ? endpoint : scheme + endpoint);
+    settings.endpoints.push_back(without_password(has_scheme ? endpoint : scheme + endpoint));
   }
   if (!v2_user_.empty()) {
     settings.credentials =

@@ -51,13 +51,6 @@ std::string Style::bar(double solid, double light, std::size_t width) const {
          std::string(width - both, ' ');
 }
 
-std::string shown(std::string_view bytes) {
-  const bool is_plain = std::ranges::all_of(characters_of(bytes), [](std::string_view character) {
-    return utf8_length(character) > 0 && is_printable(utf8_character(character));
-  });
-  return is_plain ? std::string{bytes} : go_quoted(bytes);
-}
-
 std::string cut(std::string_view text, std::size_t width) {
   if (columns_of(text) <= width) return std::string{text};
   const auto characters = characters_of(text);

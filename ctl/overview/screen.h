@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "ctl/shell/text/shown.h"
+
 namespace quorate::ctl::overview {
 
 inline constexpr std::size_t kColumns = 80;
@@ -27,8 +29,6 @@ struct Style {
   [[nodiscard]] std::string bar(double solid, double light, std::size_t width) const;
 };
 
-// The bytes themselves if they are printable, else in quotes with escapes.
-[[nodiscard]] std::string shown(std::string_view bytes);
 // Replaces the middle of a longer text with "...".
 [[nodiscard]] std::string cut(std::string_view text, std::size_t width);
 // Fills the text up with blanks on its right.

@@ -10,6 +10,7 @@
 #include "ctl/shell/discovery.h"
 #include "ctl/shell/environment.h"
 #include "ctl/shell/paths.h"
+#include "ctl/shell/text/shown.h"
 #include "ctl/v2/members.h"
 
 namespace quorate::ctl::v2 {
@@ -86,7 +87,7 @@ std::vector<std::string> endpoints_of(const Sources& sources, const dial::TlsSet
     // etcdctl refuses an address without a scheme here. We accept it, as it is usual for v3.
     const bool has_scheme =
         endpoint.find("://") != std::string::npos || endpoint.starts_with("unix");
-    endpoints.push_back(has_scheme ? endpoint : scheme + endpoint);
+    endpoints.push_back(without_password(has_scheme ? endpoint : scheme + endpoint));
   }
   return endpoints;
 }

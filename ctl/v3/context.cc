@@ -16,6 +16,7 @@
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/shell/newcomer.h"
+#include "ctl/shell/text/shown.h"
 #include "ctl/v3/client/cause.h"
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/output/ndjson_printer.h"
@@ -79,10 +80,10 @@ Outcome<std::unique_ptr<Client>> Context::connect() {
 Outcome<std::unique_ptr<Client>> Context::connect_to(const std::string& endpoint) {
   auto config = client_config();
   if (!config) return config.error();
-  if (config->login.is_withheld_from(endpoint)) {
+  config->endpoints = {without_password(endpoint)};
+  if (config->login.is_withheld_from(config->endpoints.front())) {
     err() << "Warning: " << withheld_login_text(endpoint) << '\n';
   }
-  config->endpoints = {endpoint};
   return Client::make(loop_, *config, err());
 }
 
@@ -182,7 +183,7 @@ Outcome<std::vector<std::string>> Context::endpoints() {
   }
   if (result.empty()) {
     for (const std::string& endpoint : flags_.endpoints) {
-      result.push_back(trimmed(endpoint));
+      result.push_back(without_password(trimmed(endpoint)));
     }
   }
   return result;

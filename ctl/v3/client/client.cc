@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "ctl/shell/text/shown.h"
 #include "ctl/v3/client/error_text.h"
 
 namespace quorate::ctl::v3 {
@@ -80,13 +81,14 @@ bool ClientConfig::defaults_to_tls() const {
 
 ClientConfig ClientConfig::for_member(const std::string& url) const {
   ClientConfig config = *this;
-  config.endpoints = {url};
+  config.endpoints = {without_password(url)};
   config.wants_tls = defaults_to_tls();
   return config;
 }
 
 std::string withheld_login_text(const std::string& url) {
-  return url + " has no TLS, so it gets no credentials unless --endpoints names it";
+  return without_password(url) +
+         " has no TLS, so it gets no credentials unless --endpoints names it";
 }
 
 std::string reason_of(const Error& error) {

@@ -11,6 +11,7 @@
 #include "common/text/go_text.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/terminal.h"
+#include "ctl/shell/text/shown.h"
 #include "ctl/shell/text/text.h"
 #include "ctl/v3/client/http_get.h"
 #include "ctl/v3/commands/commands.h"
@@ -45,8 +46,8 @@ Outcome<> print_health(Context& context, const std::vector<EndpointHealth>& list
         context.out() << fmt::format("{} is healthy: successfully committed proposal: took = {}\n",
                                      endpoint, took);
       } else {
-        context.err() << fmt::format("{} is unhealthy: failed to commit proposal: {}\n", endpoint,
-                                     error);
+        context.err() << fmt::format("{} is unhealthy: failed to commit proposal: {}\n",
+                                     without_password(endpoint), error);
       }
     }
     return {};
@@ -111,7 +112,7 @@ class HealthCheck {
   void ask_server() {
     const Instant now = std::chrono::steady_clock::now();
     round_.emplace(client_->loop(), deadline_.value_or(now + std::chrono::years{1}) - now);
-    ask_page(*round_, client_->config(), health_.endpoint, "/health",
+    ask_page(*round_, client_->config(), client_->config().endpoints.front(), "/health",
              [this](const Result<http::Response>& page) {
                health_.took = go_duration(std::chrono::steady_clock::now() - began_);
                finish(page ? reason_in(page->body) : "/health: " + page.error().message);
@@ -296,8 +297,8 @@ Outcome<std::vector<std::string>> ask_each(Context& context, const bool& is_clus
       entries.push_back({endpoint, std::move(*response)});
       continue;
     }
-    context.err() << fmt::format("Failed to get the {} of endpoint {} ({})\n", what, endpoint,
-                                 errors.back());
+    context.err() << fmt::format("Failed to get the {} of endpoint {} ({})\n", what,
+                                 without_password(endpoint), errors.back());
     if (is_terminal(STDERR_FILENO)) context.err() << next_step_after(errors.back());
   }
   return errors;

@@ -12,8 +12,9 @@
 namespace quorate::ctl::v3 {
 
 Outcome<std::int64_t> lease_id(const std::string& text) {
-  const auto id = parse_int(text, 16);
-  if (id) return *id;
+  if (const auto id = parse_int(text, 16)) return *id;
+  // lease_text() prints a negative ID in two's complement.
+  if (const auto id = parse_uint(text, 16)) return static_cast<std::int64_t>(*id);
   return bad_args(go_quoted(text) +
                   " is not a lease ID; write it in hexadecimal, as `lease list` prints it");
 }

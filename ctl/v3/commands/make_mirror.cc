@@ -5,6 +5,7 @@
 
 #include "ctl/shell/io/progress_line.h"
 #include "ctl/shell/io/stop_signals.h"
+#include "ctl/shell/text/shown.h"
 #include "ctl/v3/client/mirror.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/context.h"
@@ -114,7 +115,7 @@ Outcome<std::unique_ptr<Client>> MakeMirror::connect_destination(
     Context& context, const std::string& endpoint) const {
   auto config = context.client_config();
   if (!config) return config.error();
-  config->endpoints = {endpoint};
+  config->endpoints = {without_password(endpoint)};
   config->tls = dest_tls_;
   config->wants_tls = dest_tls_ != dial::TlsSettings{} || !is_dest_insecure_;
   config->login = {};

@@ -17,6 +17,7 @@
 #include "ctl/shell/text/go_number.h"
 #include "ctl/shell/words.h"
 #include "ctl/v3/commands/kv_requests.h"
+#include "ctl/v3/commands/lease_id.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -140,10 +141,13 @@ bool set_operand(pb::Compare& compare, const std::string& value) {
     compare.set_value(value);
     return true;
   }
-  const bool is_lease = compare.target() == pb::Compare::LEASE;
-  const auto number = parse_int(value, is_lease ? 16 : 10);
+  if (compare.target() == pb::Compare::LEASE) {
+    const auto id = lease_id(value);
+    if (id) compare.set_lease(*id);
+    return static_cast<bool>(id);
+  }
+  const auto number = parse_int(value, 10);
   if (!number) return false;
-  if (is_lease) compare.set_lease(*number);
   if (compare.target() == pb::Compare::VERSION) compare.set_version(*number);
   if (compare.target() == pb::Compare::CREATE) compare.set_create_revision(*number);
   if (compare.target() == pb::Compare::MOD) compare.set_mod_revision(*number);

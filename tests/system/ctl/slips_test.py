@@ -10,6 +10,7 @@ import subprocess
 from support.cases.cluster_case import ClusterCase
 from support.cases.member_case import main
 from support.ctl import endpoints, run_ctl
+from support.ports import free_port
 from support.waiting import wait_for
 
 # Each takes a key or a prefix.
@@ -266,6 +267,61 @@ class SavesAndFlags(SlipCase):
             done = subprocess.run([self.program, *words], capture_output=True, text=True,
                                   cwd=self.directory, check=False)
             self.assertIn(f"Did you mean {meant}?", done.stderr)
+
+
+class PrintedWords(SlipCase):
+    def test_a_negative_lease_id_is_accepted_in_each_form(self):
+        for number, text in ((-5, "fffffffffffffffb"), (-5, "-5"), (-5, "-000000000000005"),
+                             (-0xd << 56, "-d00000000000000"), (-1 << 63, "8000000000000000"),
+                             (-1 << 63, "-8000000000000000")):
+            with self.subTest(text):
+                self.server.ask("lease/grant", {"ID": number, "TTL": 600})
+                listed = f"{number % 2**64:x}"
+                self.assertIn(listed, self.line("lease list").stdout)
+                self.line(f"put a 1 --lease {text}")
+                txn = f'lease("a") = "{text}"\n\nput b 1 --lease={text}\n\n\n'
+                self.assertIn("SUCCESS", run_ctl(self.at, "txn", input=txn, status=0).stdout)
+                self.assertRegex(self.line(f"lease timetolive {text} --keys").stdout,
+                                 r"keys\(\[(a b|b a)\]")
+                self.assertIn("TTL(600)", self.line(f"lease keep-alive --once {text}").stdout)
+                self.assertIn("granted", self.line(f"lease timetolive -- {text}").stdout)
+                self.assertEqual(self.line(f"lease revoke {text}").stdout,
+                                 f"lease {listed} revoked\n")
+                self.assertEqual(self.line("get a").stdout, "")
+
+    def test_other_words_are_no_lease_ids(self):
+        for text in ("10000000000000000", "-- -8000000000000001"):
+            self.assertIn("is not a lease ID", self.line(f"lease revoke {text}", None).stderr)
+        self.assertIn("needs an argument", self.line("lease revoke -d", 1).stderr)
+        self.assertIn("expired", self.line("lease timetolive --password -5 7").stdout)
+
+    def test_no_message_shows_the_password_of_an_endpoint(self):
+        address = f"ann:sec@ret@127.0.0.1:{free_port()}"
+        for url in (f"http://{address}", f"https://{address}"):
+            for text in ("get k", "endpoint health", "endpoint status", "endpoint hashkv", "defrag",
+                         "status", "snapshot save s.db", "move-leader 1", "migrate check"):
+                with self.subTest(url=url, text=text):
+                    done = run_ctl(f"--endpoints={url}", "--command-timeout=200ms", *text.split(),
+                                   cwd=self.directory)
+                    self.assertIn("ann:***@127.0.0.1", done.stdout + done.stderr)
+                    self.assertNotRegex(done.stdout + done.stderr, "sec@|ret@")
+            done = run_ctl("--v2", "--debug", f"--endpoints={url}", "ls")
+            self.assertIn("ann:***@127.0.0.1", done.stderr)
+            self.assertNotRegex(done.stderr, "sec@|ret@")
+
+    def test_an_endpoint_with_a_password_still_works(self):
+        self.enable_auth(self.server)
+        url = self.server.url.replace("://", "://ann:secret@")
+        words = (f"--endpoints={url}", "--user=root:pw")
+        run_ctl(*words, "put", "k", "v", status=0)
+        done = run_ctl(*words, "endpoint", "hashkv", status=0)
+        self.assertEqual((done.stdout.split(",")[0], done.stderr), (url, ""))  # as in etcdctl
+
+    def test_migrate_escapes_the_name_of_a_member(self):
+        at = endpoints(self.single(name="b\x1b[7m"))
+        screen = self.on_terminal(at, "migrate", "status")
+        self.assertIn(r'"b\x1b[7m"', screen)
+        self.assertNotIn("\x1b[7m", screen)
 
 
 if __name__ == "__main__":

@@ -126,23 +126,23 @@ def check_removal(admin, members, pairs):
 
 def check_refusals(admin, members, directory):
     """A member that does not match the cluster exits with the reason, and the cluster goes on."""
-    def is_refused(member, message):
+    def is_refused(member, *messages):
         member.spawn()
-        if member.process.wait(timeout=60) != 1 or message not in member.log():
-            raise Wrong(f"{member.name} did not end with {message!r}")
+        if member.process.wait(timeout=60) != 1 or not all(m in member.log() for m in messages):
+            raise Wrong(f"{member.name} did not end with {messages}")
 
     program = members[0].command()[0]
     existing = "--initial-cluster-state=existing"
     uninvited = ClusterMember(program, directory, "uninvited")
     uninvited.forms([*members, uninvited], existing)
-    is_refused(uninvited, "member count is unequal")
+    is_refused(uninvited, "error validating peerURLs", "member count is unequal", "`member add`")
     lonely = ClusterMember(program, directory, "lonely")
     nobody = ClusterMember(program, directory, "nobody")
     lonely.forms([lonely, nobody], existing)
     is_refused(lonely, "no other member of --initial-cluster has sent its member list")
     other = ClusterMember(program, directory, "other")
     other.forms([*members[:2], other], existing)
-    is_refused(other, "is not listed")
+    is_refused(other, "error validating peerURLs", "is not listed")
 
     wiped = members[1]
     wiped.kill()

@@ -8,6 +8,7 @@ test(
     'members_test.cc',
     'reconfiguration_test.cc',
     'rollout_test.cc',
+    'running_cluster_test.cc',
     dependencies : [test_dep, membership_dep],
   ),
   suite : 'quick',

@@ -78,11 +78,11 @@ double boot_seconds() {
 void add_files(Families& families) {
   const double used = number(open_files());
   const double limit = number(limit_of(RLIMIT_NOFILE));
-  families.gauge("os_fd_used", "The same as process_open_fds.", used);
-  families.gauge("os_fd_limit", "The same as process_max_fds.", limit);
+  families.gauge("os_fd_used", "Files and connections that are open.", used);
+  families.gauge("os_fd_limit", "The process's limit of open files and connections.", limit);
   families.gauge(
       "process_open_fds",
-      "Files and connections that are open. Near process_max_fds, new clients cannot connect.",
+      "Files and connections that are open. Near the process's limit, new clients cannot connect.",
       used);
   families.gauge("process_max_fds", "The process's limit of open files and connections.", limit);
 }
@@ -127,13 +127,14 @@ void add_memory(Families& families) {
   const double used = number(heap.used_bytes);
   const double obtained = number(heap.obtained_bytes);
   families.gauge("go_memstats_alloc_bytes", "Bytes of the C++ heap that hold objects.", used);
-  families.gauge("go_memstats_heap_alloc_bytes", "The same as go_memstats_alloc_bytes.", used);
-  families.gauge("go_memstats_heap_inuse_bytes", "The same as go_memstats_alloc_bytes.", used);
+  families.gauge("go_memstats_heap_alloc_bytes", "Bytes of the C++ heap that hold objects.", used);
+  families.gauge("go_memstats_heap_inuse_bytes", "Bytes of the C++ heap that hold objects.", used);
   families.gauge("go_memstats_heap_idle_bytes",
                  "Bytes of the C++ heap that the allocator keeps for later.", obtained - used);
   families.gauge("go_memstats_heap_sys_bytes", "Bytes of the C++ heap, used or kept for later.",
                  obtained);
-  families.gauge("go_memstats_sys_bytes", "The same as go_memstats_heap_sys_bytes.", obtained);
+  families.gauge("go_memstats_sys_bytes", "Bytes of the C++ heap, used or kept for later.",
+                 obtained);
 }
 
 // Go's metrics that have no meaning here. They are always 0.

@@ -148,12 +148,16 @@ Mvcc::Mvcc(Registry& r)
                         "Seconds to hash the keys' history up to a revision, as HashKV does.",
                         kFromTenMs} {
   // Names of etcd 3.4, which dashboards still ask for.
-  r.add("etcd_debugging_mvcc_put_total", "The former name of etcd_mvcc_put_total.", put);
-  r.add("etcd_debugging_mvcc_delete_total", "The former name of etcd_mvcc_delete_total.", del);
-  r.add("etcd_debugging_mvcc_range_total", "The former name of etcd_mvcc_range_total.", range);
-  r.add("etcd_debugging_mvcc_txn_total", "The former name of etcd_mvcc_txn_total.", txn);
+  r.add("etcd_debugging_mvcc_put_total",
+        "Puts that this member has applied, under the metric's former name.", put);
+  r.add("etcd_debugging_mvcc_delete_total",
+        "Keys that were deleted on this member, under the metric's former name.", del);
+  r.add("etcd_debugging_mvcc_range_total",
+        "Reads that this member has served, under the metric's former name.", range);
+  r.add("etcd_debugging_mvcc_txn_total",
+        "Transactions that this member has applied, under the metric's former name.", txn);
   r.add("etcd_debugging_mvcc_db_total_size_in_bytes",
-        "The former name of etcd_mvcc_db_total_size_in_bytes.", db_total_size);
+        "Bytes of the backend's file, under the metric's former name.", db_total_size);
 }
 
 Lease::Lease(Registry& r)

@@ -81,6 +81,13 @@ class Reference(unittest.TestCase):
                 # The flags of a group are listed once, with the group.
                 self.assert_has_flags(section(heading), page.partition("\nGlobal Flags:")[0])
 
+    def test_no_description_names_another_metric(self):
+        """Scripts read a metric with `grep NAME | tail -1`."""
+        descriptions = dict(re.findall(r"^# HELP (\w+) (.*)", output(ARGS.metrics), re.MULTILINE))
+        self.assertGreater(len(descriptions), 150)
+        self.assertEqual([(name, other) for name, text in descriptions.items()
+                          for other in descriptions if other in text], [])
+
     def test_every_metric_that_a_server_exports_has_a_row(self):
         directory = self.enterContext(tempfile.TemporaryDirectory(prefix="quorate-reference-"))
         server = self.enterContext(Server(ARGS.server, directory, "a"))

@@ -1,5 +1,8 @@
 #include "server/config/initial_cluster.h"
 
+#include <fmt/format.h>
+
+#include "common/text/go_text.h"
 #include "common/text/url_advice.h"
 
 namespace quorate::config {
@@ -7,6 +10,20 @@ namespace {
 
 Error bad_cluster(std::string message) {
   return Error{Code::invalid_argument, std::move(message)};
+}
+
+// Without --initial-cluster, the list follows from --name and the peer URLs. So a refusal of the
+// list must name these flags where they are its cause.
+Error with_cause(const Config& config, const membership::InitialCluster& cluster, Error error) {
+  if (config.member.name.empty() && !cluster.contains("")) {
+    return bad_cluster("--name is empty; give this member a name");
+  }
+  if (config.cluster.initial_cluster == "default=http://localhost:2380") {
+    error.message +=
+        ". That list is the default for a member without a name: set --name, and it follows the "
+        "peer URLs";
+  }
+  return error;
 }
 
 }  // namespace
@@ -34,6 +51,12 @@ Status check_existing_cluster(const Config& config, const membership::InitialClu
 }
 
 Status check_first_start(const Config& config, const membership::ResolveUrl& resolve) {
+  if (config.member.name.find_first_of(",=") != std::string::npos) {
+    return bad_cluster(fmt::format(
+        "--name cannot be {}: commas and equals signs separate the parts of a member list. Choose "
+        "a name without them",
+        go_quoted(config.member.name)));
+  }
   const bool joins = config.cluster.state == ClusterState::existing;
   if (uses_discovery_service(config) && !joins) return {};  // the members are not known yet
   const auto cluster = membership::parse_initial_cluster(config.cluster.initial_cluster);
@@ -45,8 +68,10 @@ Status check_first_start(const Config& config, const membership::ResolveUrl& res
     }
     return bad_cluster("--initial-cluster: " + why);
   }
-  return joins ? check_existing_cluster(config, *cluster)
-               : check_new_cluster(config, *cluster, resolve);
+  const Status checked = joins ? check_existing_cluster(config, *cluster)
+                               : check_new_cluster(config, *cluster, resolve);
+  if (checked || uses_discovery_service(config)) return checked;
+  return with_cause(config, *cluster, checked.error());
 }
 
 }  // namespace quorate::config

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "tests/unit/config/try_load.h"
+
 using namespace quorate;
 using namespace quorate::config;
 using membership::initial_cluster_text;
@@ -64,6 +66,23 @@ TEST_CASE("the error for a bad description says what to change") {
   CHECK(new_error(member("a", "http://127.0.0.1:31380"),
                   "a=http://127.0.0.1:31380,b=http://127.0.0.1:31380") ==
         "--initial-cluster has http://127.0.0.1:31380 twice; give each member its own URL");
+}
+
+TEST_CASE("a fault of the derived member list is blamed on the flag that was given") {
+  const auto error = [](const std::vector<std::string>& args) {
+    const Tried tried = try_load(args, {}, DataState::none);
+    return tried.error ? std::string{tried.error->what()} : "";
+  };
+  for (const std::string name : {"a,b", "a,", ",a", "a=b", "a=", ""}) {
+    CAPTURE(name);
+    CHECK(error({"--name=" + name}).starts_with("--name "));
+    CHECK(try_load({"--name=" + name}, {}, DataState::present).config.has_value());
+  }
+  CHECK(error({"--name=a,b=c", "--join=http://127.0.0.1:1"}) == "");
+  CHECK(error({"--name=", "--initial-cluster==http://localhost:2380"}) == "");
+  const std::string urls = "--initial-advertise-peer-urls=http://127.0.0.1:1";
+  CHECK(error({urls}).find("set --name") != std::string::npos);
+  CHECK(error({urls, "--name=a"}) == "");
 }
 
 TEST_CASE("names that resolve to the advertised addresses count as those addresses") {

@@ -1,5 +1,6 @@
 #include "common/log/log_line.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -9,6 +10,7 @@
 
 #include "common/json/string_literal.h"
 #include "common/text/go_text.h"
+#include "common/text/utf8.h"
 
 namespace quorate {
 namespace {
@@ -124,7 +126,7 @@ std::string console_line(const std::string& time, LogLevel level, const LogMessa
                          const Parts& parts) {
   std::string out = fmt::format("{}\t{}\t", time, log_level_name(level));
   if (!parts.logger.empty()) fmt::format_to(std::back_inserter(out), "{}\t", parts.logger);
-  fmt::format_to(std::back_inserter(out), "{}\t{}", caller(message.where), message.text);
+  fmt::format_to(std::back_inserter(out), "{}\t{}", caller(message.where), mend_utf8(message.text));
   if (parts.fields.empty()) return out;
   std::string_view before = "\t{";
   for (const LogField& field : parts.fields) {
@@ -135,6 +137,24 @@ std::string console_line(const std::string& time, LogLevel level, const LogMessa
     before = ", ";
   }
   return out + '}';
+}
+
+// A terminal obeys control characters. JSON strings may hold those of C1, and the message of a
+// console line any. Tabs and newlines are that format's layout.
+std::string with_escaped_controls(std::string_view line) {
+  std::string out;
+  out.reserve(line.size());
+  while (!line.empty()) {
+    const std::size_t length = std::max<std::size_t>(utf8_length(line), 1);
+    const char32_t code = length == 1 ? static_cast<unsigned char>(line[0]) : utf8_character(line);
+    if ((code < 0x20 && code != '\t' && code != '\n') || (code >= 0x80 && code < 0xa0)) {
+      out += fmt::format("\\u{:04x}", static_cast<std::uint32_t>(code));
+    } else {
+      out += line.substr(0, length);
+    }
+    line.remove_prefix(length);
+  }
+  return out;
 }
 
 }  // namespace
@@ -150,8 +170,9 @@ std::string log_line(LogFormat format, LogTime precision, Clock::Wall time, LogL
                      const LogMessage& message, LogFields fields) {
   const std::string when = timestamp(time, precision);
   const Parts parts = take_logger(fields);
-  return format == LogFormat::json ? json_line(when, level, message, parts)
-                                   : console_line(when, level, message, parts);
+  return with_escaped_controls(format == LogFormat::json
+                                   ? json_line(when, level, message, parts)
+                                   : console_line(when, level, message, parts));
 }
 
 }  // namespace quorate

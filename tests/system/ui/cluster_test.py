@@ -132,6 +132,19 @@ class Setup(ConsoleCase):
         self.tab.sees(".findings", f"The data directory of {other.name} was moved")
 
 
+class Names(ConsoleCase):
+    names = ("a\x1b\x9b\u202eé",)
+
+    def test_the_controls_in_a_name_are_escaped(self):
+        shown = r"a\x1b\xc2\x9b\xe2\x80\xaeé"
+        self.open("cluster")
+        self.tab.sees_exactly(".members bdi", [shown])
+        self.ask("maintenance/alarm", action="ACTIVATE", memberID=self.member.id(), alarm="NOSPACE")
+        self.tab.sees(".findings", f"Alarm NOSPACE on {shown}")
+        self.assertNotRegex(self.tab.run("document.title + document.body.textContent"),
+                            "[\x1b\x9b\u202e]")
+
+
 class Corruption(ConsoleCase):
     flags = ("--value-cache-bytes=0",)
 

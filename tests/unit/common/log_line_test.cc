@@ -67,6 +67,17 @@ TEST_CASE("strings are escaped as zap does") {
   CHECK(json(LogLevel::info, {"\r", here()}, {{"k\n", ""}}).ends_with(R"("msg":"\r","k\n":""})"));
 }
 
+TEST_CASE("no control character that a terminal obeys stays raw") {
+  const char* const text = "\x1b[m\r\u0080\u009b\u009f¡\x9b";
+  const std::string escaped = R"(\u0080\u009b\u009f¡)";
+  CHECK(json(LogLevel::info, {"m", here()}, {{"name", text}})
+            .ends_with(R"("name":"\u001b[m\r)" + escaped + R"(\ufffd"})"));
+  CHECK(console(LogLevel::info, {"m", here()}, {{"name", text}})
+            .ends_with(R"("name": "\u001b[m\r)" + escaped + R"(\ufffd"})"));
+  CHECK(
+      console(LogLevel::info, {text, here()}).ends_with(R"(\u001b[m\u000d)" + escaped + "\ufffd"));
+}
+
 TEST_CASE("numbers never have an exponent, and NaN and infinity become strings") {
   const auto value = [](double number) {
     const std::string line = json(LogLevel::info, {"m", here()}, {{"v", number}});

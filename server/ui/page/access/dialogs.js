@@ -1,12 +1,12 @@
 // The dialogs that change users and roles. Each resolves with true if it has made its change.
 import * as accounts from '../api/accounts.js';
 import {currentUser} from '../api/gateway.js';
-import {parseKey} from '../data/escapes.js';
+import {parseKey, printName} from '../data/escapes.js';
 import {SCOPES, TYPES, permissionOf} from '../data/permissions.js';
 import {openForm, toast} from '../widgets/dialog.js';
 import {h} from '../widgets/dom.js';
 import {PLAIN, field} from '../widgets/parts.js';
-import {nameText, permissionText, printName} from './names.js';
+import {nameText, permissionText} from './names.js';
 
 /** @typedef {import('../widgets/dom.js').Child} Child */
 

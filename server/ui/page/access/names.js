@@ -1,15 +1,11 @@
 // Shows users, roles and permissions. A name may hold any character, so it is escaped like a key.
 import {fromText} from '../data/bytes.js';
-import {printKey} from '../data/escapes.js';
 import {SCOPES, TYPES, scopeOf} from '../data/permissions.js';
 import {h} from '../widgets/dom.js';
 import {badge, keyText} from '../widgets/parts.js';
 
 /** @param {string} name */
 export const nameText = (name) => keyText(fromText(name));
-
-/** @param {string} name  @returns {string} for a label or an option, which take no elements */
-export const printName = (name) => printKey(fromText(name));
 
 /** @param {import('../data/permissions.js').Permission} permission */
 export function permissionText(permission) {

@@ -2,12 +2,13 @@
 import {listRoles, listUsers, readAuthStatus, readRole, readUser} from '../api/accounts.js';
 import {ApiError, currentUser} from '../api/gateway.js';
 import {repeat} from '../api/pace.js';
+import {printName} from '../data/escapes.js';
 import {h, show} from '../widgets/dom.js';
 import {icon} from '../widgets/icons.js';
 import {badge, button, errorState, iconButton, notice} from '../widgets/parts.js';
 import * as dialogs from './dialogs.js';
 import {ListCard} from './list_card.js';
-import {nameText, permissionText, printName} from './names.js';
+import {nameText, permissionText} from './names.js';
 
 /** @typedef {import('../widgets/dom.js').Child} Child */
 

@@ -1,6 +1,7 @@
 // What the member knows of the cluster. The gateway sends numbers of 64 bits as strings, and leaves
 // out zeros. Ids stay strings, because a number would round them.
 import {fromBase64} from '../data/bytes.js';
+import {printName} from '../data/escapes.js';
 import {hexId} from '../data/units.js';
 import {call} from './gateway.js';
 
@@ -23,8 +24,8 @@ export const list = (field) => field ?? [];
 /** @param {any} member */
 const memberOf = (member) => ({
   id: String(member.id),
-  name: String(member.name ?? hexId(member.id)),
-  clientUrls: list(member.client_urls).map(String),
+  name: printName(member.name ?? hexId(member.id)),
+  clientUrls: list(member.client_urls).map(printName),
   isLearner: Boolean(member.learner),
   isReadReplica: Boolean(member.read_replica),
   isConnected: Boolean(member.connected),
@@ -39,7 +40,7 @@ const memberOf = (member) => ({
   lacksClientMemory: Boolean(member.reads_wait),
   clientsShed: number(member.clients_shed),
   isUnfit: Boolean(member.unfit),
-  peerUrls: list(member.peer_urls).map(String),
+  peerUrls: list(member.peer_urls).map(printName),
   dials: list(member.dials).map(String),
   cannotDial: list(member.cannot_dial).map(String),
 });
@@ -87,7 +88,7 @@ export async function readOverview() {
       error: String(backup.bucket.error ?? ''),
     } : null,
     certificates: list(response.certificates).map(({purpose, subject = '', not_after: end}) =>
-      ({purpose: String(purpose), subject: String(subject), notAfter: number(end)})),
+      ({purpose: String(purpose), subject: printName(subject), notAfter: number(end)})),
     auditLinesLost: number(response.audit_lines_lost),
     hasV2Keys: Boolean(response.has_v2_keys),
     isStarting: Boolean(response.starting),

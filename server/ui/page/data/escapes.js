@@ -46,6 +46,9 @@ export const valueRuns = (value) => runsOf(value, IN_VALUE, HIDDEN_IN_VALUE);
 /** @param {Bytes} key  @returns {string} text that parseKey() turns into the key again */
 export const printKey = (key) => keyRuns(key).map((run) => run.text).join('');
 
+/** @param {string} name  @returns {string} escaped like a key: a name may hold any character */
+export const printName = (name) => printKey(fromText(name));
+
 /** @param {string} typed  @returns {Bytes} */
 export const parseKey = (typed) =>
   fromText(typed).replace(/\\x([0-9a-fA-F]{2})/g, (_, digits) => byteOf(digits));

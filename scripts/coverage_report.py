@@ -1,6 +1,10 @@
 #!/usr/bin/python3
 """Prints the line coverage of each folder, and writes gcovr's reports to BUILD/report.
 
+To measure another folder, add `coverage_args` to `cpp_args` in its meson.build. A line counts if
+any part of it ran, so the report hides an untested `if (failed) return error;`. Most uncovered
+lines handle races, or errors of system calls and libraries.
+
 usage: scripts/coverage_report.py BUILD
 """
 

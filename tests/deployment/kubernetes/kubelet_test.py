@@ -5,6 +5,13 @@
 
 The default images are those that `scripts/package tar` wrote. `scripts/test --suite on-demand
 kubelet` installs the other programs. The test runs in namespaces that reach no network.
+
+It checks a rolling update, a lost volume and a restore. No write to a ready pod may fail or be
+lost. A catch-up and stalled clients must cause no OOM kill at 256 MiB. The scenario `kubeadm` runs
+kubeadm's static pod with both images, and a backup CronJob.
+
+There is one node, without kube-proxy, TLS or authentication. The chart's probes get longer
+timeouts.
 """
 
 import argparse

@@ -5,6 +5,14 @@
 
 The default images are those that `scripts/package tar` wrote. `scripts/test --suite on-demand
 engines` installs the other programs. The test runs in namespaces that reach no network.
+
+The engines are Debian 12's Docker 20.10 and rootless podman 4.3. The cases follow the README and
+docs/installation.md, and take compose.yaml through `down` and `up` with podman-compose and with
+Compose v1 and v2. The members and their data must stay.
+
+Other cases swap etcd's or Bitnami's image for ours. Keys and the root password must stay. After the
+compat image, Bitnami's must work again. The former images hold Debian's etcd, with the users and
+paths of etcd's and Bitnami's images. They lack Bitnami's scripts.
 """
 
 import argparse

@@ -13,6 +13,33 @@
 //               of default steps before it: 31+isolate:1,12+read:1
 //
 // The search allows one more deviation in each pass, so a failure's trace has as few as possible.
+//
+// A term must have one leader, logs must match, commits must last, and reads must be linearizable.
+// No exchange of messages may loop without a pause. A deviation is one of these:
+//
+// - A message is lost, delayed or duplicated. A member is isolated, or its disk or state machine
+//   stalls. Such a fault ends by step 5 of schedule.h, or earlier by the deviation `heal`.
+// - A member restarts, loses power or stays down. It times out early, may not campaign in one tick,
+//   or is falsely told that its leader has exited.
+// - A client proposes, reads or transfers the leadership. A member is added, promoted or removed,
+//   which may be the leader.
+// - A member compacts its log, so that a follower needs a snapshot or entries from the disk.
+//
+// The starts are `voters` (three of them), `learner` (two voters and a learner), `founding` (a new
+// cluster), and `plain` (three voters without pre-votes or the quick failover). Two deviations take
+// seconds. Three, at milestones, take a minute or two for each start.
+//
+// These things lie outside the bounds, and are left to the simulations and to real servers:
+//
+// - More than four members, two membership changes or two reads; new learners and demotions; two
+//   isolated members, or four late messages, at once.
+// - Other timing. The election timeout is four ticks, all clocks tick together, and each member has
+//   one random timeout for each term. An append has one or two entries, and two appends are in
+//   flight.
+// - Peers that run etcd or an earlier release, disks that lose synced data, and all code above
+//   Raft, with the start guard.
+//
+// `tests/sim/faults.py --only explorer` plants bugs that the explorer must find.
 #include <algorithm>
 #include <iostream>
 #include <sstream>

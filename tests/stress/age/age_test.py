@@ -1,7 +1,19 @@
 """An old store costs no more than a young one with the same live data, and its backup restores.
 
-The store is young after a tenth of --quotas, but at least after three. Its disk is in memory.
-The archive is in TMPDIR, and keeps everything that is written.
+    scripts/test age_size age_client          # 25 quotas of 8 MiB
+    scripts/test --suite on-demand age_full   # 100 quotas of 16 MiB
+    scripts/test --suite on-demand age_full \\
+        --test-args='--megabytes 2048 --quotas 10 --compaction size'
+
+One server takes values of 8 bytes to 70 kB, unique keys, locks and leases. Live data fills a fifth
+of the quota. The server compacts by size, or a client compacts. No write may fail.
+
+The store is young after a tenth of --quotas, but at least after three. The test measures it then,
+and again at the end. It then deletes the data, and restores the whole archive onto the same disk.
+Keys, leases and `hashkv` must be equal, and writes must succeed.
+
+That disk is a tmpfs of twice the quota plus 128 MiB. The archive is in TMPDIR, and keeps everything
+that is written.
 """
 
 import contextlib

@@ -3,6 +3,13 @@
 No request of the canary may fail, it must miss no event, and its lease must live. Healthy bursts
 must be served. There must be no election, memory must stay under the limit, and the account of the
 clients' memory must return to zero. A seed repeats the crowd, but not the timing.
+
+The canary is a well-behaved client that never retries. The crowd has up to 20,000 clients, which
+stall, burst or reset their connections. No request of the canary may take 20 s, except that its
+lists may wait under the smallest memory limit. Only in_vm.py enforces that limit with a cgroup.
+The test does not judge p99 latency, and its election timeout of 5 s hides shorter stalls.
+
+    scripts/test tests/stress/overload/run.py --seed 0 --seeds 200 --clients 20000
 """
 
 import argparse

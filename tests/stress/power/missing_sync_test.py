@@ -1,5 +1,6 @@
 """Shows that power_test.py would find a missing fsync: it drops one kind of sync at a time, and
-expects a failure.
+expects a failure. It drops none in a checkpoint, a repair or `migrate to-etcd`. Another file's
+fsync often hides a missing one.
 
     --scenarios A,B    only the faults of these scenarios
 """

@@ -9,6 +9,14 @@ starts again by itself, and a command that exited with 0 has left complete files
     --drop REGEX       skips the syncs that match, such as 'sync .*/$' for those of directories
 
 A seed repeats the choices, but not the timing of the threads.
+
+The test kills qemu, and the disk loses all, some or none of its unflushed blocks. The continuous
+archive may then have a gap. The test does not cover:
+
+- disks that ignore flushes, tear a 4 KiB sector, or corrupt other data;
+- other file systems, mount options, RAID or network storage;
+- several members losing power at once, or several CPUs;
+- more than a few megabytes of data, and so the saved index.
 """
 
 import os

@@ -1,5 +1,17 @@
 """The heavy profile. Three members hold 150 MB on the real disk, under a load that saturates the
-machine. Each round has one fault, and the load goes on while the cluster recovers."""
+machine. Each round has one fault, and the load goes on while the cluster recovers.
+
+The members have a quota of 400 MB, compact by size, and archive every change to a directory. The
+checked clients also write values of 100 kB. A fault is a kill of one member or of all, a stop of
+15 s, a pause, a member that cannot be dialed, a wiped disk, `defrag` or `snapshot save`. The run
+prints how long each fault took, how long writes paused, and when the member took a write again.
+
+The checks of run.py apply to the checked clients' keys, and also these:
+
+- A member serves within 30 s after it has caught up.
+- No backend grows beyond the quota by more than a quarter.
+- After the load, all members and a restore of the archive have the same hash.
+"""
 
 import random
 import time

@@ -1,8 +1,41 @@
 """Runs a production cluster under random faults, and checks its data and its reports.
 
+Three voters and a read replica run with mTLS, authentication, --auto-repair, the audit log and
+continuous backups to a bucket and to directories. One of those is on a disk that is slow in each
+storm. The seed gives each machine two, three or eight CPUs. Each round has one operation and a
+storm of faults, with up to 200 ms between peers:
+
+- A mild storm has jumps of the wall clock, and failing object storage. The cluster must serve every
+  request.
+- A rough storm adds kills, pauses, partitions, stale DNS, slow or full disks, and EIO.
+- An operation wipes, corrupts or replaces a member, rolls back its disk, changes peer URLs, scales
+  the cluster, replaces the CA, writes three quotas under compaction by size, or adds a real etcd.
+  That etcd meets only mild storms and restarts.
+
+The files in checks/ give the exact rules. In short:
+
+- v3 and v2 requests are linearizable, and all members have the same data.
+- Watches get each revision once and in order. Locks are granted in order, and no lease expires
+  early.
+- /readyz, `status`, the backup's age and the audit log agree with what clients saw.
+- The bucket and a directory restore what the members report, and no archive gets a gap without a
+  cause.
+- The cluster is healthy within 3 minutes of the last fault. No server exits without cause, and
+  resource use levels off.
+
+Failed requests are excused around an election or a member's exit, and after a rough storm or a
+harmful operation until the cluster is healthy. Aborts and failed serializable reads are excused
+shortly after EIO.
+
+The test needs network, mount and PID namespaces and a bridge. The delay between peers needs
+/dev/net/tun. scripts/soak installs MinIO with micromamba.
+
 The seed repeats the plan of the faults, but not the timing of the processes. A failure keeps the
 run's directory, with the timeline, the logs, the members' disks and the bucket. The exit status is
 77 if the run is skipped, or is inconclusive because other programs have starved it.
+
+Add a fault to faults.py, loads.py or operations.py. Give each new check a planted bug in plants.py.
+Bugs in the server go into server_bugs.py.
 """
 
 import argparse
@@ -53,7 +86,8 @@ def positive(text: str) -> float:
 
 
 def parse_arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="scripts/soak", description=__doc__)
+    parser = argparse.ArgumentParser(prog="scripts/soak", description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
     add("--minutes", type=positive, default=10,
         help="how long to run; a round that has begun is finished (default: 10)")

@@ -15,7 +15,8 @@ from support.program import skip
 COPY = Path(ROOT, "build", "soak-bugs")
 SKIP_STATUS = 77
 _SIMULATED = {fault.name: fault for fault in FAULTS}
-# With the checks that may find each.
+# With the soak's checks that may find each. sim/faults.py plants the bugs from _SIMULATED too, and
+# expects the simulation to find them. It does not plant the first two bugs.
 BUGS = {
     "read_without_read_index": (
         Fault("a read skips ReadIndex", "server/replica/core/reads.cc",
@@ -25,14 +26,17 @@ BUGS = {
         Fault("a read on a connection thread skips ReadIndex", "server/v3/direct/read_batch.cc",
               "is_serializable = batch.is_serializable;", "is_serializable = true;"),
         ("linearizability",)),
+    # The explorer must find this bug too.
     "read_without_quorum": (
         _SIMULATED["a leader answers reads without asking whether it still leads"],
         ("linearizability", "readyz", "leases")),  # a read index confirms that a lease is gone
+    # The simulation gets a variant of this bug, which leaves each lease one second.
     "lease_ends_at_election": (
         replace(
             _SIMULATED["a new leader goes on with the time that a lease had under the last one"],
             wrong="later(now, extension / 4)"),  # an unused parameter would be a warning
         ("leases", "locks", "tolerance")),
+    # A short soak can miss this bug. The explorer must find it.
     "vote_for_short_log": (
         _SIMULATED["a vote goes to a candidate that lacks entries"],
         ("linearizability", "watches", "exits")),

@@ -1,3 +1,5 @@
+// Uploads wait here, and responses in response_budget.h. Neither waits for the other, so they
+// cannot deadlock.
 #include "server/http/write_gate.h"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// The reader follows the plan of a restore, so both have the same rules for gaps and histories.
 #include "ctl/offline/read/backup_reader.h"
 
 #include <algorithm>

@@ -42,6 +42,9 @@ std::optional<unsigned> number_in(std::string_view text) {
 
 // The members that a StatefulSet with this many replicas has no pod for. It names its pods NAME-0,
 // NAME-1 and so on. Members with other names run elsewhere.
+//
+// The chart's hook asks /readyz?replicas=3 before it leaves three pods. A ready member named NAME-0
+// responds with status 409 if the cluster has a member NAME-3 or higher.
 std::string members_without_pod(const replica::Replica& replica, unsigned replicas) {
   const auto& members = replica.state().members();
   const membership::Member* const self = members.find(replica.config().id);

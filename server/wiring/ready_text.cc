@@ -1,3 +1,5 @@
+// The server omits this summary if it runs under the name `etcd`, or if --log-format=json or
+// --logger asks for a JSON log on the terminal.
 #include "server/wiring/ready_text.h"
 
 #include <cstdlib>

@@ -240,7 +240,7 @@ components:
     limit:
       name: limit
       in: query
-      description: The most keys in a page. A page of large values has fewer.
+      description: The most keys in a page. A page ends early after 4 MiB.
       schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}
     batch:
       name: batch
@@ -268,7 +268,10 @@ components:
       description: The key's mod revision in quotes. Only for one key that exists.
       schema: {type: string, pattern: '^"[1-9][0-9]*"$'}
     Last-Modified:
-      description: The time of the key's last change. Only for one key, and if the time is known.
+      description: >-
+        The time of the key's last change. Only for one key, and if the time is known.
+        If-Modified-Since and If-Unmodified-Since are ignored, because a key can change twice in a
+        second.
       schema: {type: string, pattern: " GMT$"}
     Quorate-Revision:
       description: The revision that a read or a listing shows. A watch can begin after it.
@@ -324,8 +327,8 @@ components:
       content: *problem
     Other:
       description: >-
-        408 if the body is late, 429 if the server has too many requests, and 503 if this member
-        cannot serve the request now.
+        405 for another method, 408 if the body does not arrive within --client-body-timeout, 429 if
+        the server has too many requests, and 503 if this member cannot serve the request now.
       content: *problem
 
   schemas:

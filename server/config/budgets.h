@@ -1,5 +1,5 @@
 // How the server divides its memory. Each budget is a share of the usable memory, up to a maximum.
-// docs/limits.md has the same table.
+// docs/reference/load.md has the same table.
 #pragma once
 
 #include <cstdint>

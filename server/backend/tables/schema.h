@@ -8,8 +8,10 @@
 //     deleted          1: the change removed the key; value, create_revision, version are 0 then
 //     checksum         see row_checksum.h
 //   row_sum          the sum of the checksums, and the last row at that time (row_sums.h)
+//   owner            the cluster ID
 //   latest           a view: the newest value of every key that exists
-//   revision_times   the revisions `first` to `last` were made at the Unix time `time`; optional
+//   revision_times   the revisions `first` to `last` were made at the Unix time `time`; optional.
+//                    A negative `first` means only that `last` existed by then.
 //   revision_authors who made the 512 revisions from `first` on (revision_authors.h); optional
 //   meta, members, members_removed, cluster, lease, alarm, auth, authUsers, authRoles
 //                    the buckets, with the columns key and value; names and encodings as in etcd's

@@ -34,7 +34,7 @@ class ClusterMember(Member):
         self.program = program
 
     def prepare_rollback(self):
-        """The step of docs/upgrade.md for a release before 0.7."""
+        """The step of docs/upgrade-earlier.md for a release before 0.7."""
         snap = os.path.join(self.directory, "member", "snap")
         if os.path.isdir(snap):
             shutil.rmtree(snap)

@@ -49,6 +49,7 @@ def requests_by_path(member):
         "/v2/members/*": ("DELETE", "/v2/members/1", ""),
         "/v2/*": ("GET", "/v2/members", ""),
         "/raft/*": ("GET", "/raft/probing", ""),
+        "/quorate/*": ("GET", "/quorate/links", ""),
         "/members/*": ("GET", "/members/hashkv", ""),
         "/leases/*": ("GET", "/leases/internal", ""),
     }

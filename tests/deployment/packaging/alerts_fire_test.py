@@ -12,12 +12,13 @@ import urllib.parse
 import urllib.request
 from pathlib import Path
 
-from monitoring_files import ALERTS, ALERTS_TEXT, QUERIES
+from monitoring_files import ALERTS, ALERTS_TEXT, QUERIES, ROOT
 from support.cases import bucket_case
 from support.certificates import issue
 from support.cluster import form, lead, leader_of, start_all
 from support.encoding import b64
 from support.namespaces import enter_namespaces
+from support.page import Page
 from support.ports import free_port
 from support.program import skip
 from support.slow_disk import delayed_syncs, is_strace_allowed
@@ -258,6 +259,31 @@ class Alerts(bucket_case.BucketCase):
         member.start(*self.flags)
         self.all_clear()
 
+    def test_the_manuals_rule_fires_only_for_a_cluster_without_backups(self):
+        """promtool evaluates the page's text on two hours of the values that real servers show."""
+        blocks = ["\n".join(lines) for _, _, lines in Page(ROOT, "docs/monitoring.md").blocks()]
+        [rules] = [text for text in blocks if "alert: QuorateNoBackups" in text]
+        plain = self.single(name="plain")
+        spooling = self.single(*self.flags, name="spooling")
+        wait_for("the spool has a segment", lambda: spooling.metric("quorate_backup_spool_bytes"))
+        jobs = {
+            "none": [plain],
+            "one-directory": [plain, self.single(f"--backup-dir={self.path('backups')}")],
+            "bucket": [self.single(f"--backup-url={self.url}-snapshots", name="uploading")],
+            "continuous-bucket": [spooling],
+        }
+        series = [{"series": f'{name}{{job="{job}", instance="{member.port}"}}',
+                   "values": f"{member.metric(name):.0f}+0x120"}
+                  for job, members in jobs.items() for member in members
+                  for name in set(re.findall(r"quorate_\w+", rules))]
+        expected = {"eval_time": "2h", "alertname": "QuorateNoBackups",
+                    "exp_alerts": [{"exp_labels": {"job": "none"}}]}
+        Path(self.path("rules.yaml")).write_text(rules)
+        Path(self.path("test.yaml")).write_text(json.dumps({
+            "rule_files": ["rules.yaml"],
+            "tests": [{"interval": "1m", "input_series": series, "alert_rule_test": [expected]}]}))
+        subprocess.run(["promtool", "test", "rules", "test.yaml"], cwd=self.directory, check=True)
+
     def with_certificate(self, *flags):
         certificate, key = issue(self.directory, "server", days=90)
         members = self.three(f"--cert-file={certificate}", f"--key-file={key}", *flags)
@@ -290,8 +316,8 @@ class Alerts(bucket_case.BucketCase):
 
 
 if __name__ == "__main__":
-    if not shutil.which("prometheus") or not is_strace_allowed():
-        skip("needs prometheus and strace")
+    if not shutil.which("prometheus") or not shutil.which("promtool") or not is_strace_allowed():
+        skip("needs prometheus, promtool and strace")
     if not enter_namespaces("--mount"):
         skip("needs a mount namespace")
     bucket_case.main()

@@ -170,9 +170,13 @@ std::string log_line(LogFormat format, LogTime precision, Clock::Wall time, LogL
                      const LogMessage& message, LogFields fields) {
   const std::string when = timestamp(time, precision);
   const Parts parts = take_logger(fields);
-  return with_escaped_controls(format == LogFormat::json
-                                   ? json_line(when, level, message, parts)
-                                   : console_line(when, level, message, parts));
+  if (format != LogFormat::json) {
+    return with_escaped_controls(console_line(when, level, message, parts));
+  }
+  std::string line = json_line(when, level, message, parts);
+  // In UTF-8, every C1 character begins with this byte.
+  if (line.find('\xc2') != std::string::npos) line = with_escaped_controls(line);
+  return line;
 }
 
 }  // namespace quorate

@@ -21,9 +21,9 @@ KEYS = 100
 VALUE = b"v" * 100
 GRPC = "application/grpc"
 # Ticks start backend transactions. With the longest tick, their number depends on the load, and
-# hardly on the machine's speed.
+# hardly on the machine's speed. So would the number of log lines about slow requests.
 FLAGS = ("--enable-v2", "--client-threads=0", "--heartbeat-interval=10000",
-         "--election-timeout=50000")
+         "--election-timeout=50000", "--warning-unary-request-duration=1h")
 
 
 @dataclass(frozen=True)

@@ -174,6 +174,7 @@ Outcome<> SnapshotRestore::check_numbers() const {
 }
 
 Result<datadir::FirstCluster> SnapshotRestore::first_cluster() const {
+  if (const Status listable = membership::check_listable(name_); !listable) return listable.error();
   const auto peer_urls = parse_urls(peer_urls_);
   if (!peer_urls) return peer_urls.error();
   const auto cluster = membership::parse_initial_cluster(initial_cluster_);

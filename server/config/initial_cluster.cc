@@ -1,8 +1,5 @@
 #include "server/config/initial_cluster.h"
 
-#include <fmt/format.h>
-
-#include "common/text/go_text.h"
 #include "common/text/url_advice.h"
 
 namespace quorate::config {
@@ -51,12 +48,7 @@ Status check_existing_cluster(const Config& config, const membership::InitialClu
 }
 
 Status check_first_start(const Config& config, const membership::ResolveUrl& resolve) {
-  if (config.member.name.find_first_of(",=") != std::string::npos) {
-    return bad_cluster(fmt::format(
-        "--name cannot be {}: commas and equals signs separate the parts of a member list. Choose "
-        "a name without them",
-        go_quoted(config.member.name)));
-  }
+  if (Status listable = membership::check_listable(config.member.name); !listable) return listable;
   const bool joins = config.cluster.state == ClusterState::existing;
   if (uses_discovery_service(config) && !joins) return {};  // the members are not known yet
   const auto cluster = membership::parse_initial_cluster(config.cluster.initial_cluster);

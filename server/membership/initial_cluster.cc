@@ -94,6 +94,14 @@ std::string initial_cluster_text(const InitialCluster& cluster) {
   return join_commas(pairs);
 }
 
+Status check_listable(std::string_view name) {
+  if (name.find_first_of(",=") == std::string_view::npos) return {};
+  return bad(fmt::format(
+      "--name cannot be {}: commas and equals signs separate the parts of a member list. Choose a "
+      "name without them",
+      go_quoted(name)));
+}
+
 Status check_named(const InitialCluster& cluster, std::string_view name) {
   if (cluster.contains(name)) return {};
   return bad(fmt::format("--initial-cluster has no member {}; add this member, or correct --name",

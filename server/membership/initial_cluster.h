@@ -20,6 +20,9 @@ Result<InitialCluster> parse_initial_cluster(std::string_view text);
 // The inverse of parse_initial_cluster(), sorted.
 [[nodiscard]] std::string initial_cluster_text(const InitialCluster& cluster);
 
+// A member list must be able to hold this --name.
+Status check_listable(std::string_view name);
+
 // ---- etcd's checks of --initial-cluster. The errors have etcd's texts.
 
 // The cluster must contain this name.

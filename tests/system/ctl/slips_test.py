@@ -289,6 +289,10 @@ class PrintedWords(SlipCase):
                                  f"lease {listed} revoked\n")
                 self.assertEqual(self.line("get a").stdout, "")
 
+    def test_a_restore_blames_the_name_that_no_member_list_can_hold(self):
+        for flags in ("--name a,b", "--name a=b", "--name a,b --initial-cluster a,b=http://a:2380"):
+            self.assertIn("--name cannot be", self.line(f"snapshot restore s {flags}", None).stderr)
+
     def test_other_words_are_no_lease_ids(self):
         for text in ("10000000000000000", "-- -8000000000000001"):
             self.assertIn("is not a lease ID", self.line(f"lease revoke {text}", None).stderr)

@@ -27,6 +27,9 @@ ACCEPTED: dict[tuple[str, str], str] = {
        "a start keeps every member/snap/db that differs from table.db: it may be the only backup"
        for case in ("test_an_outdated_copy_of_the_backend_is_reported_and_not_kept",
                     "test_the_live_file_may_be_copied_into_a_backup_of_the_directory")},
+    ("tests", "bucket_clock ClockTest."
+              "test_a_snapshot_from_a_clock_that_was_behind_is_no_base_for_an_earlier_state"):
+        "sometimes: with both releases, it may restore before the last changes are uploaded",
     ("tests", "ui_serving Serving.test_every_file_is_served_as_it_is_under_a_strict_policy"):
         "it compares the console's scripts with the previous release's sources",
 }

@@ -120,6 +120,9 @@ class ClockTest(BothBackupsCase):
         self.live.await_line("made a backup", 2)
         self.live.await_line("uploaded a snapshot", 2)
         self.put_at(8, "last")
+        # The next snapshot can bring that revision before its changes arrive.
+        wait_for("the backups have no gap",
+                 lambda: all(len(self.spans(source)) == 1 for source in self.sources))
         self.check_state(5, first, "first")
         self.check_log(5, 7.5, [second])
 

@@ -43,7 +43,9 @@ class HardenedCase(MemberCase):
         """Returns whether a copy has replaced the file."""
         before = member.log().count(REWROTE)
         self.free_pages(member)
+        finished = member.log().count("finished defragment")
         member.ask("maintenance/defragment", {})
+        member.await_line("finished defragment", finished + 1)  # the log lags behind the response
         self.assertLess(os.path.getsize(member.backend), 2_000_000)
         return member.log().count(REWROTE) > before
 

@@ -93,6 +93,7 @@ class RepackTest(SmallDiskCase):
             member.ask("maintenance/defragment", {})
             self.check_gives_up(member, "another program has the file open")
         member.ask("maintenance/defragment", {})
+        member.await_line(REWROTE)
         self.assertEqual(member.log().count(REWROTE), 1)
 
     def test_an_optional_repack_leaves_the_reserve_alone(self):
@@ -182,6 +183,7 @@ class RepackTest(SmallDiskCase):
             self.assertFalse(patient.done())
             self.assertNotIn(b'"error"', download.read()[-1000:])
             patient.result()
+        member.await_line(REWROTE)
         self.assertEqual(member.log().count(REWROTE), 1)
         self.assertEqual(os.path.getsize(member.backend), in_use(member))
 
@@ -191,6 +193,7 @@ class RepackTest(SmallDiskCase):
         member.stop()
         self.assertAlmostEqual(gaps(member.start()) / MEGABYTE, 0.4, delta=0.05)
         self.check_defrag_frees_the_gaps(member)
+        member.await_line(REWROTE)
         self.assertEqual(member.log().count(REWROTE), 1)
 
     def test_defrag_and_status_name_an_open_shell_until_it_exits(self):

@@ -9,7 +9,7 @@
 namespace quorate::replica {
 namespace {
 
-constexpr std::chrono::minutes kSilenceMax{10};
+constexpr std::chrono::minutes kAbsenceMax{10};
 // The default of --snapshot-catchup-entries. Whoever lowers it asks for snapshots.
 constexpr std::uint64_t kCatchupEntries = 5000;
 // A replay is measured in the bytes of a snapshot that would take as long. Under Kubernetes' load,
@@ -87,7 +87,7 @@ bool LogRetention::is_awaited(const Peer& peer, const Follower& follower,
   const auto silent_ticks = static_cast<std::int64_t>(core_.ticks.now() - follower.active_tick);
   const Index probed = peer.next.prev();
   return has_started && config.catchup_entries >= kCatchupEntries &&
-         config.election_timeout * silent_ticks / config.raft.election_ticks < kSilenceMax &&
+         config.election_timeout * silent_ticks / config.raft.election_ticks < kAbsenceMax &&
          probed >= core_.consensus.node().stored_start() &&
          replay_cost_after(probed) < store.bytes &&
          wal_.free_bytes() > store.bytes + kSpareMarginBytes;

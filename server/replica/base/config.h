@@ -16,6 +16,7 @@ namespace quorate::replica {
 
 // The memory that a row of a transaction takes: in the response, and before that for its number.
 inline constexpr std::size_t kResponseRowBytesMin = 32;
+inline constexpr std::uint64_t kDefaultCatchupEntries = 5000;
 
 struct Config {
   MemberId id;
@@ -46,7 +47,9 @@ struct Config {
   // Ticks between corruption checks; 0 turns a check off.
   std::uint32_t hash_check_ticks = 600;   // compares the hashes of compactions
   std::uint32_t corrupt_check_ticks = 0;  // compares the hashes of the whole history
-  std::uint64_t catchup_entries = 5000;   // kept in memory for followers that lag
+  // The entries that are kept in memory for followers that lag. A value below the default asks for
+  // a short log, so the leader then keeps no entries on its disk for an unreachable member.
+  std::uint64_t catchup_entries = kDefaultCatchupEntries;
   // Requests are refused as too many while more committed entries than this wait to be applied.
   std::uint64_t apply_backlog_max = 5000;
   // The limit for rows that are not yet in the backend. From three quarters of it on, writes

@@ -10,8 +10,6 @@ namespace quorate::replica {
 namespace {
 
 constexpr std::chrono::minutes kAbsenceMax{10};
-// The default of --snapshot-catchup-entries. Whoever lowers it asks for snapshots.
-constexpr std::uint64_t kCatchupEntries = 5000;
 // A replay is measured in the bytes of a snapshot that would take as long. Under Kubernetes' load,
 // a byte of a snapshot took 5 ns, a replayed byte 10 to 25 ns, and each entry 3 us more.
 constexpr std::uint64_t kReplayCostPerByte = 4;
@@ -86,7 +84,7 @@ bool LogRetention::is_awaited(const Peer& peer, const Follower& follower,
   const bool has_started = member != nullptr && !member->client_urls.empty();
   const auto silent_ticks = static_cast<std::int64_t>(core_.ticks.now() - follower.active_tick);
   const Index probed = peer.next.prev();
-  return has_started && config.catchup_entries >= kCatchupEntries &&
+  return has_started && config.catchup_entries >= kDefaultCatchupEntries &&
          config.election_timeout * silent_ticks / config.raft.election_ticks < kAbsenceMax &&
          probed >= core_.consensus.node().stored_start() &&
          replay_cost_after(probed) < store.bytes &&

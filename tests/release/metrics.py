@@ -8,6 +8,7 @@ from release.literals import literals_of
 from release.sample import request, running
 from release.subject import Subject
 from release.trees import Tree
+from support.waiting import wait_for
 
 
 def metrics_in(text: str) -> set[str]:
@@ -20,6 +21,9 @@ def metrics_in(text: str) -> set[str]:
 
 def _metrics_of(tree: Tree) -> set[str]:
     with running(tree, "abc") as sample:
+        wait_for("the leader has counted the late member's snapshot",
+                 lambda: any(member.metric("etcd_network_snapshot_send_success")
+                             for member in sample.members))
         return metrics_in("".join(request(member.port, "GET", "/metrics")[1]
                                   for member in sample.members))
 

@@ -60,7 +60,9 @@ def running(tree: Tree, names: str) -> Iterator[Sample]:
                                f"--backup-dir={directory}/{name}.backups", "--backup-continuous")
                         for name in names])
         with kept_in_sight(members):
-            start_all(members)
+            # A late member gets a snapshot, which adds metrics. Do not leave that to chance.
+            start_all(members[:2])
+            start_all(members[2:])
             wait_for("the cluster has its version", lambda: all(map(_has_version, members)))
             sample = Sample(ctl, Path(directory), members)
             for line in DATA:

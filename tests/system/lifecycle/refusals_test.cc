@@ -144,6 +144,10 @@ void fill(const fs::path& data) {
   {
     Server server{data};
     for (int i = 0; i < 5; ++i) server.put("key" + std::to_string(i), std::string(2000, 'v'));
+    // The backend lags behind the log, and the server is killed. This waits for the backend.
+    const auto result = run_command(
+        {QUORATECTL, "--endpoints=" + server.process.endpoint(), "compaction", "6", "--physical"});
+    REQUIRE_MESSAGE(result.status == 0, result.err);
   }
   sqlite(data / "member" / "table.db", "PRAGMA wal_checkpoint(TRUNCATE)");
 }

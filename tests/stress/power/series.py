@@ -3,6 +3,7 @@
 import collections
 import contextlib
 import random
+from collections.abc import Iterator
 from pathlib import Path
 
 from rig import Rig
@@ -39,6 +40,7 @@ class Series:
         self._rig.format_disks(self._kind.disks, self._file_system, self.directory)
         with contextlib.ExitStack() as stack:
             stack.enter_context(self._rig.machine)
+            stack.enter_context(self._explained_timeouts())
             scenario = self._kind(self._rig, self.directory, random.Random(self._seed), stack)
             scenario.set_up()
             for number in range(1, cut_count + 1):
@@ -51,6 +53,15 @@ class Series:
                 print(f"{self.name} {number}: {phase}{moment and ', '}{moment}; {loss}", flush=True)
             self._rig.power_on()
             self._recover(scenario)
+
+    @contextlib.contextmanager
+    def _explained_timeouts(self) -> Iterator[None]:
+        try:
+            yield
+        except TimeoutError as error:
+            if self._rig.machine.is_on:
+                error.add_note(self._rig.machine.describe_threads("quorate"))
+            raise
 
     def _recover(self, scenario: Scenario) -> None:
         try:

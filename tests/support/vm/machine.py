@@ -15,7 +15,7 @@ from typing import Any, BinaryIO
 from support.vm.image import READY, Image
 from support.vm.network import GUEST, GUEST_MAC, TAP
 from support.vm.process import SHELL_PORT, GuestProcess
-from support.waiting import Wrong, wait_for
+from support.waiting import WAIT_SECONDS, Wrong, wait_for
 
 SLOW_SECONDS = 300  # the timeout of any step: emulation on a busy host is slow
 
@@ -121,6 +121,17 @@ class Machine:
             said = process.output[-2000:].decode(errors="replace")
             raise Wrong(f"`{script}` exits with {status}: {said}")
         return process.output
+
+    def describe_threads(self, program: str) -> str:
+        """Tells a program that hangs from a machine that hangs. Requires: the machine is on."""
+        script = (f"for pid in $(pidof {program}); do cd /proc/$pid/task; "
+                  "head */comm */syscall */stack; done")
+        try:
+            process = GuestProcess(self.connect(SHELL_PORT, WAIT_SECONDS), script)
+            process.wait(WAIT_SECONDS)
+        except (OSError, subprocess.TimeoutExpired):
+            return "The machine itself does not respond."
+        return f"The machine responds. The threads of {program}:\n{process.output.decode()}"
 
     # ---- qemu
 

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <limits>
+#include <optional>
 #include <string>
 #include <utility>
 
 #include "common/boltfile/meta.h"
 #include "common/ensure.h"
 #include "common/fs/descriptor.h"
+#include "common/sys/disk_space.h"
 #include "server/backend/checkpoint.h"
 #include "server/backend/full_disk.h"
 #include "server/backend/index_rows.h"
@@ -24,6 +26,8 @@ constexpr std::string_view kApplied = "consistent_index";
 constexpr std::string_view kTerm = "term";
 // A backlog of this many checkpoints would keep the writer from committing for seconds.
 constexpr std::size_t kLongBacklog = 8;
+// The space beyond the disk's reserve should hold the changes of this many checkpoints.
+constexpr std::uint64_t kCheckpointsPerFreeSpace = 8;
 // The free pages that make_space() returns at a time: enough for a batch.
 constexpr int kSlicesPerFullDisk = 8;
 // How long the writer waits for readers to leave the write-ahead file.
@@ -396,9 +400,14 @@ std::size_t BackendWriter::uncopied_bytes() const {
   return (write_ahead_pages_ - copied_pages_) * page_bytes_;
 }
 
+// Until a checkpoint, the WAL and the write-ahead file each hold a copy of the changes. Near the
+// reserve, those copies would take the space for which puts wait.
 bool BackendWriter::wants_checkpoint() const {
-  return uncopied_bytes() >= checkpoint_bytes_ || log_bytes_ >= checkpoint_bytes_ ||
-         is_space_running_out();
+  const std::size_t bytes = std::max(uncopied_bytes(), log_bytes_);
+  if (bytes >= checkpoint_bytes_ || is_space_running_out()) return true;
+  if (bytes < checkpoint_bytes_ / 4) return false;
+  const std::optional<DiskSpace> disk = disk_space(file_->descriptor());
+  return disk && bytes >= disk->bytes() / kCheckpointsPerFreeSpace;
 }
 
 bool BackendWriter::wants_checkpoint_between_slices() const {

@@ -92,7 +92,7 @@ class DiskTest(SmallDiskCase, AccessCase):
         wait_for("the member has measured its disk",
                  lambda: member.metric("quorate_disk_available_bytes") < 62 * MEGABYTE)
         caller = self.anonymous(member)
-        for put in [caller.begin("KV/Put", key=b"key", value=bytes(MEGABYTE)) for _ in range(22)]:
+        for put in [caller.begin("KV/Put", key=b"key", value=bytes(MEGABYTE)) for _ in range(32)]:
             put.result()
 
     def test_the_first_put_after_space_is_freed_succeeds(self):

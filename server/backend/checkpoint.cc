@@ -112,8 +112,8 @@ std::chrono::nanoseconds sync(Database& database, DatabaseFile which) {
   sqlite3_file* const file = file_of(database, which);
   if (file == nullptr) return {};  // nothing was written
   const auto begun = Clock::now();
-  if (file->pMethods->xSync(file, SQLITE_SYNC_NORMAL) != SQLITE_OK) {
-    throw SqliteError{database.path() + ": fsync of the backend failed"};
+  if (const int code = file->pMethods->xSync(file, SQLITE_SYNC_NORMAL); code != SQLITE_OK) {
+    throw SqliteError{database.path() + ": fsync of the backend failed: " + sqlite3_errstr(code)};
   }
   return Clock::now() - begun;
 }

@@ -109,8 +109,7 @@ Status FaultSweep::run(FunctionRef<Status()> work) {
   INFO("call ", nth_, ", ", std::string{call_}, ": ", error);
   CHECK_FALSE(call_.empty());
   // SQLite has its own words. If it cannot open a file for writing, it opens it read-only.
-  const bool is_sqlites = says("I/O error") || says("unable to open") || says("readonly") ||
-                          says("fsync of the backend");
+  const bool is_sqlites = says("I/O error") || says("unable to open") || says("readonly");
   CHECK((call_ == "fstatvfs64" ? says("space") || says("full")
                                : says("nput/output error") || is_sqlites));
   return done;

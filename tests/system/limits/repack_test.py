@@ -161,11 +161,12 @@ class RepackTest(SmallDiskCase):
         member.await_line("the server should own it")
 
     def test_defrag_waits_for_a_snapshot_until_the_clients_deadline(self):
-        """The disk is too small to spool the snapshot, so its reader stays open."""
-        member = self.on_disk("a", 100, f"--wal-segment-bytes={MEGABYTE}")
+        """Only a repack may use the reserve. So the snapshot has no spool, and keeps a reader."""
+        member = self.on_disk("a", 600, f"--wal-segment-bytes={MEGABYTE}")
         member.forms([member])
         member.start()
-        for number in range(24):
+        take_space(member, leave=128_000_000 + 70 * MEGABYTE)
+        for number in range(40):
             put_together(member, [f"large/{number}"], b64("v" * MEGABYTE))
         leave_gaps(member, 2)
         write(member, range(0, 2 * KEYS_PER_MEGABYTE, 2))

@@ -105,10 +105,7 @@ def check_tests(subject: Subject) -> Findings:
     def run(tree: Tree, log_name: str, names: Sequence[str]) -> dict[str, Outcome]:
         rig.programs(*(str(tests[name].relative_to(rig.built)) for name in names
                        if tests[name].is_relative_to(rig.built)))
-        # Since 0.7, Meson runs only the quick tier by default. Earlier tests have no tier.
-        has_tiers = "quorate:slow" in (rig.built / "meson-info/intro-tests.json").read_text()
-        tiers = ["--suite=quick", "--suite=slow"] if has_tiers else []
-        outcomes = _run(rig, tree, log_name, *tiers, *names)
+        outcomes = _run(rig, tree, log_name, "--suite=quick", "--suite=slow", *names)
         if missing := set(names) - set(outcomes):
             raise CannotRun(f"Meson has left out {len(missing)} tests, such as {min(missing)}")
         return outcomes

@@ -13,7 +13,7 @@ from release.literals import literals_of
 from release.subject import Subject
 
 MESSAGES = "docs/reference/messages.md"
-NOTES = "docs/upgrade.md"
+NOTES = "docs/CHANGELOG.md"
 _BLOCK = re.compile(r"^ *```(\w*)\n(.*?)^ *```", re.DOTALL | re.MULTILINE)
 _SPAN = re.compile(r"`([^`]+)`")
 

@@ -118,7 +118,7 @@ class Debian(unittest.TestCase):
         self.assertNotEqual(before, self.run_in("systemctl show --property MainPID quorate"))
         self.check_data()
 
-        self.run_in("cd /usr/share/doc/quorate && ls README.md docs/recovery.md")
+        self.run_in("cd /usr/share/doc/quorate && ls README.md docs/CHANGELOG.md docs/recovery.md")
         self.run_in("apt purge quorate")
         self.assertIn("table.db", self.run_in("ls /var/lib/quorate/member"))
         self.run_in("! curl -s http://localhost:2379/health && ! test -e /etc/default/quorate")

@@ -307,7 +307,7 @@ components:
       description: The login is missing or wrong.
       content: *problem
     Forbidden:
-      description: The user lacks the permission, or --cors does not name the page's origin.
+      description: The user lacks the permission, or --cors or --host-whitelist does not admit the page.
       content: *problem
     NotFound:
       description: There is no such key.

@@ -79,8 +79,8 @@ FOLDERS = {
     # The program, from the bottom up: what a process has before its data, how it becomes a member,
     # the wiring with the periodic tasks, and main.cc.
     "server/runtime": "common server/auth server/backend server/bootstrap/repair server/config"
-                      " server/datadir server/lease server/metrics server/net server/peer"
-                      " server/replica server/wal",
+                      " server/datadir server/http server/lease server/metrics server/net"
+                      " server/peer server/replica server/wal",
     "server/bootstrap": "common common/boltfile common/tls server/bootstrap/discovery"
                         " server/bootstrap/founding server/bootstrap/join server/bootstrap/repair"
                         " server/bootstrap/decision server/bootstrap/probe"

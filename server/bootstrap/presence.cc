@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "server/bootstrap/probe/routes.h"
+#include "server/runtime/part_settings.h"
 
 namespace quorate::bootstrap {
 namespace {
@@ -52,8 +53,8 @@ void Presence::run_on_thread(const std::function<void()>& work) {
 void Presence::serve(const Runtime& main, const Listeners& bound, std::promise<void>& listening) {
   std::optional<Runtime> runtime;
   NoMemberYet others;
-  Routes for_clients{Side::clients, [this] { return report_; }, others};
-  Routes for_peers{Side::peers, [this] { return report_; }, others};
+  Routes for_clients{Side::clients, http_policy(main.config), [this] { return report_; }, others};
+  Routes for_peers{Side::peers, http_policy(main.config), [this] { return report_; }, others};
   std::optional<Listeners> listeners;
   try {
     listeners_ = &listeners.emplace(runtime.emplace(main.config, main.clock, main.log), bound);

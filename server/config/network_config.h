@@ -58,7 +58,7 @@ struct ClientLimits {
 };
 
 struct HttpConfig {
-  std::vector<std::string> cors{"*"};            // origins; "*" = every one
+  std::vector<std::string> cors;                 // origins; "*" = every one
   std::vector<std::string> host_whitelist{"*"};  // "*" or empty = every host
   bool enable_grpc_gateway = true;
   bool enable_console = true;

@@ -5,6 +5,7 @@ http_server_lib = static_library(
   'response_budget.cc',
   'policy.cc',
   'redirect.cc',
+  'sender.cc',
   'text_handler.cc',
   'write_gate.cc',
   cpp_args : hot_args,

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <boost/algorithm/string/predicate.hpp>
+
 #include "server/http/forwarding_exchange.h"
 
 namespace quorate::http {
@@ -47,9 +49,31 @@ std::string_view host_of(std::string_view authority) {
   return authority.substr(0, authority.find(':'));
 }
 
+bool is_same_origin(std::string_view url, std::string_view origin) {
+  if (origin.find("://") == std::string_view::npos || !url.starts_with(origin)) return false;
+  const std::string_view port = url.substr(origin.size());
+  return port.empty() || port == (origin.starts_with("https:") ? ":443" : ":80");
+}
+
+bool Policy::allows_all_origins() const {
+  return contains(origins, "*");
+}
+
+bool Policy::names_origin(std::string_view origin) const {
+  return std::ranges::any_of(
+      origins, [origin](const std::string& url) { return is_same_origin(url, origin); });
+}
+
+// A browser writes the host in lower case.
+bool Policy::names_host(std::string_view host) const {
+  const auto is_host = [host](const std::string& name) { return boost::iequals(name, host); };
+  return host != "*" &&
+         (std::ranges::any_of(hosts, is_host) || std::ranges::any_of(own_hosts, is_host));
+}
+
 std::string_view Policy::allowed_origin(std::string_view origin) const {
-  if (contains(origins, "*")) return "*";
-  return !origin.empty() && contains(origins, origin) ? origin : std::string_view{};
+  if (origins.empty() || allows_all_origins()) return "*";
+  return names_origin(origin) ? origin : std::string_view{};
 }
 
 bool Policy::accepts_host(std::string_view authority) const {

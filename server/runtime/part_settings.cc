@@ -67,6 +67,21 @@ net::Limits connection_limits(const config::Config& config) {
   return out;
 }
 
+// The URLs to listen on add no name, because their hosts are addresses or localhost.
+http::Policy http_policy(const config::Config& config) {
+  http::Policy policy{.origins = config.http.cors,
+                      .hosts = config.http.host_whitelist,
+                      .own_hosts = {},
+                      .has_gateway = config.http.enable_grpc_gateway};
+  const config::ClusterConfig& cluster = config.cluster;
+  for (const auto* const urls : {&cluster.advertise_client_urls, &cluster.advertise_peer_urls}) {
+    for (const Url& url : *urls) {
+      if (!url.is_unix()) policy.own_hosts.emplace_back(url.host_name());
+    }
+  }
+  return policy;
+}
+
 std::size_t client_threads(const config::Config& config) {
   const config::ClientLimits& limits = config.limits;
   if (limits.client_threads >= 0) return static_cast<std::size_t>(limits.client_threads);

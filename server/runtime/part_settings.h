@@ -7,6 +7,7 @@
 #include "common/log/log.h"
 #include "server/config/config.h"
 #include "server/datadir/open/data_dir.h"
+#include "server/http/policy.h"
 #include "server/net/connection_limits.h"
 #include "server/replica/base/config.h"
 #include "server/wal/contents.h"
@@ -14,6 +15,7 @@
 namespace quorate {
 
 [[nodiscard]] net::Limits connection_limits(const config::Config& config);
+[[nodiscard]] http::Policy http_policy(const config::Config& config);
 // The number of threads for client connections, in addition to the main thread.
 [[nodiscard]] std::size_t client_threads(const config::Config& config);
 [[nodiscard]] std::size_t request_bytes_max(const config::ClientLimits& limits);

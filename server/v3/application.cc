@@ -7,6 +7,7 @@
 #include "common/text/clean_path.h"
 #include "common/text/url_escape.h"
 #include "server/http/redirect.h"
+#include "server/http/sender.h"
 #include "server/http/text_handler.h"
 #include "server/net/websocket/websocket.h"
 #include "server/ui/console.h"
@@ -73,6 +74,21 @@ net::ResponderPtr open_misdirected(net::ExchangePtr exchange, std::string_view a
           "Connect with https, or add the name to the server's --host-whitelist.\n");
 }
 
+// Every page may read these.
+bool is_public(std::string_view path) {
+  return path == "/version" || is_monitor_path(path);
+}
+
+// Returns null if the sender is served.
+net::ResponderPtr refuse_page(const Services& services, const http::Policy& policy,
+                              const net::RequestHead& head, http::Sender sender,
+                              const net::ExchangePtr& exchange) {
+  const std::string_view why = http::refusal_of(sender);
+  if (why.empty() || policy.allows_all_origins()) return nullptr;
+  audit_refusal(services, head, why);
+  return http::open_text_handler(exchange, 403, std::string{why} + "\n");
+}
+
 }  // namespace
 
 net::ResponderPtr Application::open(const net::RequestHead& head, net::ExchangePtr exchange) {
@@ -117,17 +133,37 @@ net::ResponderPtr Application::open_now(const net::RequestHead& head, net::Excha
 }
 
 net::ResponderPtr Application::route(const net::RequestHead& head, net::ExchangePtr exchange) {
-  if (is_grpc(head)) return open_grpc(context_, head, std::move(exchange));
+  if (is_grpc(head)) {
+    // A call is a POST, so one from a page has an Origin.
+    if (head.headers->has("origin")) {
+      const http::Sender sender = http::sender_of(head, policy_);
+      if (auto refusal = refuse_page(context_.services, policy_, head, sender, exchange)) {
+        return refusal;
+      }
+    }
+    return open_grpc(context_, head, std::move(exchange));
+  }
   if (!head.peer->is_tls && !policy_.accepts_host(head.authority)) {
     audit_refusal(context_.services, head, "the request's host is not in --host-whitelist");
     return open_misdirected(std::move(exchange), head.authority);
   }
-  // These routes have their own rules for other origins, and their paths must not be cleaned.
+  // These routes have their own CORS headers and errors, and their paths must not be cleaned.
   if (plain::is_route(head)) {
     return plain::open_route(context_, policy_, head, std::move(exchange));
   }
   // "OPTIONS *" asks about the server, not about a resource, so it gets no CORS headers.
   if (head.path == "*") return open_http(head, std::move(exchange));
+  const http::Sender sender = http::sender_of(head, policy_);
+  if (sender != http::Sender::program && !is_public(head.path)) {
+    // The console's files hold no data, and have their own headers. So a link from another site
+    // opens the console, and the console can show why its calls are refused.
+    if (ui::is_for_console(head)) return open_http(head, std::move(exchange));
+    exchange = http::with_protective_headers(std::move(exchange));
+    if (auto refusal = refuse_page(context_.services, policy_, head, sender, exchange)) {
+      return refusal;
+    }
+    if (policy_.origins.empty()) return open_http(head, std::move(exchange));
+  }
   return open_http(head, http::with_cors(std::move(exchange),
                                          policy_.allowed_origin(head.headers->find("origin"))));
 }

@@ -72,7 +72,6 @@ v3_lib = static_library(
   'plain/key_json.cc',
   'plain/login.cc',
   'plain/operation.cc',
-  'plain/origin.cc',
   'plain/problem.cc',
   'plain/read.cc',
   'plain/request.cc',

@@ -44,11 +44,6 @@ std::size_t garbage_of(const net::Account& account) {
   return account.total() + 4 * account.bytes(net::Use::building);
 }
 
-http::Policy http_policy(const config::Config& config) {
-  return http::Policy{config.http.cors, config.http.host_whitelist,
-                      config.http.enable_grpc_gateway};
-}
-
 }  // namespace
 
 Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& methods,
@@ -80,10 +75,10 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
       peer_handlers_{services_, runtime.clock},
       raft_handlers_{cluster.transport(), peer_handlers_},
       metrics_handlers_{services_, application_.handlers()},
-      client_routes_{bootstrap::Side::clients, [&cluster] { return cluster.watch().report(); },
-                     application_},
-      peer_routes_{bootstrap::Side::peers, [&cluster] { return cluster.watch().report(); },
-                   raft_handlers_} {
+      client_routes_{bootstrap::Side::clients, http_policy(runtime.config),
+                     [&cluster] { return cluster.watch().report(); }, application_},
+      peer_routes_{bootstrap::Side::peers, http_policy(runtime.config),
+                   [&cluster] { return cluster.watch().report(); }, raft_handlers_} {
   cluster.add_to_dump(response_budget_.account());
   if (response_budget_.bytes_max() < runtime.config.limits.client_memory_bytes) {
     runtime.log.warn("--client-memory-bytes exceeds the memory limit, which applies instead",

@@ -214,6 +214,7 @@ process_tests = {
   'security/root_password' : {'args' : with_ctl, 'timeout' : 180},
   'security/rotation' : {'timeout' : 180},
   'security/two_versions' : {'args' : with_ctl, 'timeout' : 180},
+  'security/web_pages' : {'timeout' : 300},
 }
 foreach path, options : process_tests
   name = options.get('name', path.split('/')[-1])

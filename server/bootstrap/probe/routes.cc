@@ -1,7 +1,9 @@
 #include "server/bootstrap/probe/routes.h"
 
+#include <string>
 #include <utility>
 
+#include "server/http/sender.h"
 #include "server/http/text_handler.h"
 
 namespace quorate::bootstrap {
@@ -17,10 +19,28 @@ Address address_in(const Report& report) {
 
 }  // namespace
 
-Routes::Routes(Side side, std::function<Report()> report, net::Application& others)
-    : side_{side}, report_{std::move(report)}, others_{others} {}
+Routes::Routes(Side side, http::Policy policy, std::function<Report()> report,
+               net::Application& others)
+    : side_{side}, policy_{std::move(policy)}, report_{std::move(report)}, others_{others} {
+  policy_.origins.clear();
+}
 
 net::ResponderPtr Routes::open(const net::RequestHead& head, net::ExchangePtr exchange) {
+  if (side_ == Side::clients && head.path != kAddressPath) {
+    return others_.open(head, std::move(exchange));
+  }
+  const http::Sender sender = http::sender_of(head, policy_);
+  if (sender == http::Sender::program || head.path == "/version" || head.path == "/livez") {
+    return route(head, std::move(exchange));
+  }
+  exchange = http::with_protective_headers(std::move(exchange));
+  std::string_view why = http::refusal_of(sender);
+  if (why.empty()) return route(head, std::move(exchange));
+  if (sender == http::Sender::other_site) why = "this route is for members, not for web pages";
+  return http::open_text_handler(std::move(exchange), 403, std::string{why} + "\n");
+}
+
+net::ResponderPtr Routes::route(const net::RequestHead& head, net::ExchangePtr exchange) {
   const bool wants_report = side_ == Side::peers && head.path == kReportPath;
   if (!wants_report && head.path != kAddressPath) return others_.open(head, std::move(exchange));
   if (head.method != "GET") return http::open_wrong_method(std::move(exchange), "GET");

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "server/bootstrap/probe/wire.h"
+#include "server/http/policy.h"
 #include "server/net/http.h"
 
 namespace quorate::bootstrap {
@@ -14,9 +15,12 @@ namespace quorate::bootstrap {
 enum class Side : std::uint8_t { clients, peers };
 
 // Passes all other requests on. `others` must outlive this object.
+//
+// It keeps pages of other sites from its own routes, and from the whole peer port. --cors does not
+// open these, because they are for machines, and the peer port bypasses authentication.
 class Routes final : public net::Application {
  public:
-  Routes(Side side, std::function<Report()> report, net::Application& others);
+  Routes(Side side, http::Policy policy, std::function<Report()> report, net::Application& others);
 
   net::ResponderPtr open(const net::RequestHead& head, net::ExchangePtr exchange) override;
   [[nodiscard]] const std::shared_ptr<net::Account>& account() override {
@@ -27,7 +31,10 @@ class Routes final : public net::Application {
   }
 
  private:
+  net::ResponderPtr route(const net::RequestHead& head, net::ExchangePtr exchange);
+
   Side side_;
+  http::Policy policy_;
   std::function<Report()> report_;
   net::Application& others_;
 };

@@ -25,7 +25,7 @@ constexpr std::size_t kPartsOfBudget = 16;
 bool is_plain_range(const net::RequestHead& head) {
   return head.path == kRangePath && head.version == net::HttpVersion::http2 &&
          head.method == "POST" && head.query.empty() &&
-         head.headers->find("content-type") == "application/grpc" &&
+         head.headers->find("content-type") == "application/grpc" && !head.headers->has("origin") &&
          head.headers->bytes() <= kDirectRequestBytesMax;
 }
 

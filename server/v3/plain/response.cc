@@ -2,22 +2,16 @@
 
 #include <utility>
 
-#include "server/http/text_handler.h"
-
 namespace quorate::v3::plain {
 
-Response::Response(net::ExchangePtr exchange, const net::RequestHead& head, Sender sender)
+Response::Response(net::ExchangePtr exchange, const net::RequestHead& head, http::Sender sender)
     : exchange_{std::move(exchange)},
-      allowed_origin_{sender == Sender::named_origin ? head.headers->find("origin") : ""},
+      allowed_origin_{sender == http::Sender::named_origin ? head.headers->find("origin") : ""},
       is_http2_{head.version == net::HttpVersion::http2},
       is_head_{head.method == "HEAD"} {}
 
 void Response::add_common(net::HeaderLines& lines) const {
-  lines.insert(lines.end(),
-               {http::kNoSniff,
-                {"content-security-policy", "sandbox; default-src 'none'; frame-ancestors 'none'"},
-                {"cross-origin-resource-policy", "same-origin"},
-                {"cache-control", "no-store"}});
+  lines.insert(lines.end(), http::kProtectiveHeaders.begin(), http::kProtectiveHeaders.end());
   if (allowed_origin_.empty()) return;
   lines.insert(lines.end(), {{"access-control-allow-origin", allowed_origin_},
                              {"access-control-allow-credentials", "true"},

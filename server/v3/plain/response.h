@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
+#include "server/http/sender.h"
 #include "server/net/http.h"
-#include "server/v3/plain/origin.h"
 #include "server/v3/plain/problem.h"
 
 namespace quorate::v3::plain {
@@ -16,7 +16,7 @@ inline constexpr net::HeaderLine kJsonType{"content-type", "application/json"};
 // Thread: main. Only the first call that begins a response has an effect.
 class Response {
  public:
-  Response(net::ExchangePtr exchange, const net::RequestHead& head, Sender sender);
+  Response(net::ExchangePtr exchange, const net::RequestHead& head, http::Sender sender);
 
   // HTTP/2 takes 15 header lines, so `lines` may hold seven.
   void send(int status, net::HeaderLines lines, std::string body);

@@ -3,10 +3,10 @@
 #include <string>
 #include <utility>
 
+#include "server/http/sender.h"
 #include "server/net/websocket/websocket.h"
 #include "server/v3/gateway/gateway_call.h"
 #include "server/v3/plain/operation.h"
-#include "server/v3/plain/origin.h"
 #include "server/v3/rpc/audit.h"
 #include "server/v3/rpc/services.h"
 
@@ -81,7 +81,7 @@ bool is_route(const net::RequestHead& head) {
 
 net::ResponderPtr open_route(const GrpcContext& context, const http::Policy& policy,
                              const net::RequestHead& head, net::ExchangePtr exchange) {
-  const Sender sender = sender_of(head, policy);
+  const http::Sender sender = http::sender_of(head, policy);
   Response response{std::move(exchange), head, sender};
   const auto refuse = [&](int status, std::string message) -> net::ResponderPtr {
     if (Auditor* const auditor = context.services.auditor; auditor != nullptr && status == 403) {
@@ -97,7 +97,11 @@ net::ResponderPtr open_route(const GrpcContext& context, const http::Policy& pol
       return refuse(404, "this server has disabled /v3/ with --enable-grpc-gateway=false");
     return refuse(404, "this server has disabled /kv/ with --enable-grpc-gateway=false");
   }
-  // It reads no key, so the sender does not matter.
+  // The "*" of --cors does not open these routes, to which a browser sends remembered credentials.
+  // The console's route reads no key, and is open wherever the console's other calls are.
+  const bool is_open = head.path == kDecodePath && policy.allows_all_origins();
+  const std::string_view why = http::refusal_of(sender);
+  if (!why.empty() && !is_open) return refuse(403, std::string{why});
   if (head.path == kDecodePath) {
     if (head.method != "POST") return refuse(404, "this route is only for the console");
     Request request;
@@ -105,17 +109,6 @@ net::ResponderPtr open_route(const GrpcContext& context, const http::Policy& pol
     request.shows_managed_fields = head.query.ends_with("managed_fields");
     request.is_for_diff = head.query.starts_with("diff");
     return open_operation({context, head, std::move(request), std::move(response)});
-  }
-  const auto refuse_browser = [&](const std::string& rule) {
-    return refuse(403, is_snapshot ? "a snapshot follows the rules of /kv/: " + rule : rule);
-  };
-  if (sender == Sender::other_site) {
-    return refuse_browser("a page from another site may use /kv/ only if --cors names its origin");
-  }
-  if (sender == Sender::unknown_host) {
-    return refuse_browser(
-        "without TLS, a browser may use /kv/ only at an IP address, at localhost, or at "
-        "a name in --host-whitelist");
   }
   if (head.method == "OPTIONS") return new Preflight{std::move(response)};
   const auto verb = verb_of(head.method);

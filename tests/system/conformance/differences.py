@@ -503,6 +503,17 @@ HTTP1 = [
     ),
 ]
 
+# ---- Web pages
+
+OTHER_SITE = "a page of another site is refused unless --cors names its origin"
+WEB_PAGES = [
+    Accepted("gateway/*[*Origin: *", "*", OTHER_SITE, when_quorate={"status": "HTTP/1.1 403 *"}),
+    *cases("guarded_http/*/version [Origin: ",
+           ["http://trusted.example]", "https://other.example]"],
+           "headers.access-control-allow-*", "a browser leaves the default port out of its origin",
+           etcd=ABSENT),
+]
+
 # ---- Texts for people
 
 PAGES = [
@@ -520,5 +531,6 @@ DIFFERENCES = [
     *HTTP2,
     *GATEWAY,
     *HTTP1,
+    *WEB_PAGES,
     *PAGES,
 ]

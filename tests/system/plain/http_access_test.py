@@ -187,7 +187,7 @@ class BrowserTest(MemberCase):
     def test_by_default_no_other_site_gets_in(self):
         member = self.single()
         put(member, "/kv/a/1", b"kept")
-        for origin in ("https://other.test", "null", "*", member.url):
+        for origin in ("https://other.test", "null", "*", "http://127.0.0.1:1"):
             self.check_refused(member, origin=origin)
         for site in ("cross-site", "same-site"):
             self.check_refused(member, sec_fetch_site=site)
@@ -216,9 +216,13 @@ class BrowserTest(MemberCase):
     def test_a_browser_needs_a_host_that_no_site_can_own(self):
         member = self.single("--host-whitelist=*,db.test")
         put(member, "/kv/a/1", b"kept")
-        for browser in ({"accept_language": ""}, {"user_agent": "Mozilla/5.0 Gecko/20100101"}):
-            self.check_refused(member, host="rebound.test:2379", **browser)
-            self.check_refused(member, host="127.0.0.1.rebound.test", **browser)
+        firefox = {"user_agent": "Mozilla/5.0 Gecko/20100101"}
+        self.check_refused(member, host="rebound.test", origin="http://rebound.test")
+        self.check_refused(member, host="rebound.test:2379", **firefox)
+        for browser in ({"accept_language": ""}, firefox):
+            for host in ("rebound.test:2379", "127.0.0.1.rebound.test"):
+                reply = request(member, "GET", "/kv/a/1", host=host, **browser)
+                self.assertEqual(reply.status, 403)
             for host in ("127.0.0.1:2379", "[::1]:2379", "localhost", "db.test:2379"):
                 reply = request(member, "GET", "/kv/a/1", host=host, **browser)
                 self.assertEqual(reply.body, b"kept")

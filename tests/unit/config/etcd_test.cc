@@ -40,9 +40,10 @@ std::map<std::string, std::string> listed_flags(const std::string& help) {
   return flags;
 }
 
-// Defaults that are newer than 3.4's, or that its help words differently.
+// Defaults that are newer or safer than 3.4's, or that its help words differently.
 const std::map<std::string, std::string> kOtherDefaults{
     {"experimental-initial-corrupt-check", "true"},
+    {"cors", ""},
     {"data-dir", ""},
     {"discovery-fallback", "exit"},
     {"enable-v2", "true"},

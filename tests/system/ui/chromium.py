@@ -1,7 +1,7 @@
 """Drives a headless Chromium by the DevTools protocol, over a pipe.
 
-The browser resolves no name and does no work of its own on the network, so it reaches only the
-members on the loopback address.
+The browser resolves only names under .test, all to the loopback address, and does no work of its
+own on the network. So it reaches only the test's servers.
 """
 
 import contextlib
@@ -21,8 +21,8 @@ FLAGS = (
     "--no-first-run", "--disable-background-networking", "--disable-component-update",
     "--disable-default-apps", "--disable-domain-reliability", "--disable-extensions",
     "--disable-sync", "--disable-breakpad", "--no-pings", "--no-proxy-server",
-    "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", "--hide-scrollbars",
-    "--force-prefers-reduced-motion", "--font-render-hinting=none",
+    "--host-resolver-rules=MAP *.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+    "--hide-scrollbars", "--force-prefers-reduced-motion", "--font-render-hinting=none",
     # The sandbox does not start as root, nor in most containers. The pages are our own.
     "--no-sandbox",
 )
@@ -35,12 +35,13 @@ def pass_as_3_and_4(*descriptors):
 
 
 class Chromium:
-    def __init__(self, directory):
+    def __init__(self, directory, *flags):
         its_input, self._commands = os.pipe()
         self._replies, its_output = os.pipe()
         with open(os.path.join(directory, "chromium.log"), "wb") as log:
             self._process = subprocess.Popen(
-                [PROGRAM, *FLAGS, f"--user-data-dir={directory}/profile"], stdout=log, stderr=log,
+                [PROGRAM, *FLAGS, *flags, f"--user-data-dir={directory}/profile"],
+                stdout=log, stderr=log,
                 env={"PATH": os.environ["PATH"], "HOME": directory, "LANG": "C.UTF-8"},
                 close_fds=False, start_new_session=True,
                 preexec_fn=lambda: pass_as_3_and_4(its_input, its_output))

@@ -43,6 +43,7 @@ def kubernetes_pod(namespace, name, app=b"web", manager=b"kubectl"):
 class ConsoleCase(unittest.TestCase):
     names = ("alpha", "beta", "gamma")
     flags = ()
+    browser_flags = ()
     token = None  # for the test's own requests
 
     @classmethod
@@ -53,7 +54,7 @@ class ConsoleCase(unittest.TestCase):
                                    CHEAP_HASHES, "--wal-segment-bytes=4000000", *cls.flags)
         for member in cls.members:
             cls.addClassCleanup(member.stop_if_running)
-        cls.browser = Chromium(cls.directory)
+        cls.browser = Chromium(cls.directory, *cls.browser_flags)
         cls.addClassCleanup(cls.browser.close)
         start_all(cls.members)
         cls.member = leader_of(cls.members)

@@ -8,6 +8,8 @@ from support.encoding import b64
 
 
 class Login(ConsoleCase):
+    browser_flags = ("--enable-bfcache",)  # the headless shell has no back/forward cache otherwise
+
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -45,6 +47,20 @@ class Login(ConsoleCase):
         self.tab.click("Log out")
         self.tab.sees("form", "The console shows what your roles allow")
         self.assertNotIn("vault", self.tab.run("document.body.textContent"))
+
+    def test_back_does_not_undo_log_out(self):
+        self.open("keys", key="vault/secret")
+        self.log_in("root")
+        self.tab.sees("pre", "hidden")
+        self.tab.open(f"{self.member.url}/ui")
+        self.tab.wait("a second page", lambda: self.tab.run("location.hash") == "")
+        self.tab.sees(".health", "Healthy")
+        self.tab.click("Log out")
+        self.tab.sees("form", "The console shows what your roles allow")
+        self.tab.run("history.back()")
+        self.tab.wait("the first page is back", lambda: "vault" in self.tab.run("location.hash"))
+        self.tab.sees("form", "The console shows what your roles allow")
+        self.assertNotIn("hidden", self.tab.run("document.body.textContent"))
 
     def test_a_user_sees_decoded_objects(self):
         self.put("docs/pod", kubernetes_pod(b"shop", b"web-1"))

@@ -1,6 +1,7 @@
 # The console: its files over HTTP, and the page in Chromium.
 foreach name : [
   'serving', 'cluster', 'findings', 'keys', 'changes', 'activity', 'access', 'login', 'many_keys',
+  'other_sites',
 ]
   test(
     'ui_' + name,

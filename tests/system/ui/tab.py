@@ -47,6 +47,7 @@ class Tab:
         self._session = browser.send("Target.attachToTarget", targetId=self._target,
                                      flatten=True)["sessionId"]
         self.faults = []  # exceptions, breaches of the content security policy, alerts
+        self.expects_errors = False  # if so, an error in the browser's log is not a fault
         self.requests = []  # the URL and the body of each
         self.received_bytes = 0
         browser.listeners[self._session] = self._on_event
@@ -59,6 +60,8 @@ class Tab:
         if name in ("Runtime.exceptionThrown", "Page.javascriptDialogOpening"):
             self.faults.append(event)
         elif name == "Log.entryAdded" and event["entry"]["level"] == "error":
+            if self.expects_errors:
+                return
             if "/v3/" not in event["entry"].get("url", "") or event["entry"]["source"] != "network":
                 self.faults.append(event)
         elif name == "Network.requestWillBeSent":

@@ -19,6 +19,15 @@ let asking = null;
 /** @type {Map<string, ApiError>} The refused reads, by path and request. None is sent again. */
 let refusals = new Map();
 
+// The browser's back/forward cache keeps this page alive, but the tab's next page may log out.
+// So the page enters the cache hidden and without its token, and loads anew when it returns.
+addEventListener('pagehide', ({persisted}) => {
+  if (!persisted) return;
+  login = null;
+  document.body.style.display = 'none';
+});
+addEventListener('pageshow', ({persisted}) => persisted && location.reload());
+
 export class ApiError extends Error {
   /** @param {string} message  @param {number} code of gRPC; 0 if the server did not respond */
   constructor(message, code) {
@@ -76,7 +85,9 @@ export async function post(path, body, signal, token = login?.token) {
   const headers = new Headers({'Content-Type': type});
   if (token) headers.set('Authorization', token);
   if (!WITHOUT_LEADER.test(path)) headers.set('Grpc-Metadata-Hasleader', 'true');
-  const response = await fetch(`../v3/${path}`, {method: 'POST', headers, body, signal});
+  // Under the page's own policy, no-referrer, a browser may send "Origin: null", which is refused.
+  const response = await fetch(`../v3/${path}`,
+    {method: 'POST', headers, body, signal, referrerPolicy: 'same-origin'});
   if (!response.ok) throw await errorOf(response);
   return response;
 }

@@ -303,6 +303,18 @@ need_chromium() {
   need chromium-headless-shell fonts-dejavu-core || echo "the console stays untested" >&2
 }
 
+# need_nginx: a proxy in front of the server. It is unpacked under build/nginx, because installing
+# the package would start a web server.
+need_nginx() {
+  local dir=$root/build/nginx
+  export PATH=$PATH:$dir/usr/sbin
+  if command -v nginx >/dev/null || ! has_apt; then return 0; fi
+  echo "downloading nginx" >&2
+  mkdir -p "$dir"
+  (cd "$dir" && apt-get download -q nginx && dpkg -x ./nginx_*.deb .) >"$dir.log" 2>&1 ||
+    echo "apt gave none; build/nginx.log says why" >&2
+}
+
 # need_shells: for the tests of completion.
 need_shells() {
   need fish zsh || echo "completion stays untested in fish and zsh" >&2
@@ -313,11 +325,11 @@ need_shells() {
 npm_clients() {
   local dir=$root/build/npm
   export NODE_PATH=$dir/node_modules
-  [ -d "$NODE_PATH/etcd3" ] && return 0
+  [ -d "$NODE_PATH/etcd3" ] && [ -d "$NODE_PATH/ws" ] && return 0
   command -v npm >/dev/null || need nodejs npm || return 0
   echo "downloading clients from npm" >&2
   timeout 120 npm install --prefix "$dir" --ignore-scripts --no-audit --no-fund etcd3@1.1.2 \
-    >"$root/build/npm.log" 2>&1 || echo "npm gave none; build/npm.log says why" >&2
+    ws@8.18.3 >"$root/build/npm.log" 2>&1 || echo "npm gave none; build/npm.log says why" >&2
 }
 
 # from_conda_forge PACKAGE PREFIX PROGRAM: installs the package unless PREFIX has the program.

@@ -20,7 +20,8 @@ from typing import Any
 
 # Programs that Debian's build and test packages do not have, and the tests that run them.
 PROGRAMS = {
-    "npm_clients": ["npm_etcd3_*", "revoked_clients"],
+    "npm_clients": ["by_host_name", "npm_etcd3_*", "revoked_clients"],
+    "need_nginx": ["by_host_name"],
     "object_store": ["alerts_fire", "bucket_*", "helm", "restore_point", "soak*"],
     "need_rclone": ["rclone"],
     "need_helm": ["chart*", "helm"],

@@ -16,3 +16,10 @@ foreach client : [
     )
   endforeach
 endforeach
+test(
+  'by_host_name',
+  python,
+  args : ['-B', files('by_host_name_test.py'), '--server', quorate],
+  suite : ['slow', 'clients'],
+  timeout : 300,
+)

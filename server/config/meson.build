@@ -20,6 +20,7 @@ config_lib = static_library(
   'flags/join_settings.cc',
   'load/ignored_protection.cc',
   'load/load.cc',
+  'load/unread_settings.cc',
   'machine.cc',
   'password_file.cc',
   'flags/nearest.cc',

@@ -37,6 +37,13 @@ struct TlsPolicy {
   std::uint64_t self_signed_cert_validity_years = 1;  // --self-signed-cert-validity
 };
 
+// A setting that asks for a login or for certificates, but has no effect.
+struct IgnoredProtection {
+  std::string setting;          // its name as it was written, without its value
+  std::string problem;          // a message that names the setting and the remedy
+  bool asks_for_login = false;  // then it is harmless while authentication is enabled
+};
+
 struct AuthConfig {
   std::string token = "simple";           // --auth-token: "simple" or "jwt,option=value,.."
   std::uint64_t bcrypt_cost = 10;         // 4 to 31, the base 2 logarithm of the rounds
@@ -44,6 +51,8 @@ struct AuthConfig {
   std::string root_password_file;
   // No flag: ETCD_ROOT_PASSWORD in the container image. Empty if there is a file.
   std::string root_password_variable;
+  // No flag: load() finds them. They stop a new server, and other members report them.
+  std::vector<IgnoredProtection> ignored;
 
   [[nodiscard]] bool has_root_password() const {
     return !root_password_file.empty() || !root_password_variable.empty();

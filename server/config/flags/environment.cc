@@ -37,12 +37,7 @@ void warn_of_unknown_variable(const FlagSet& flags, const std::string& entry, co
   std::string bare = bare_name(variable);
   if (bare.starts_with("quorate")) bare.replace(0, std::string_view{"quorate"}.size(), "etcd");
   if (!bare.starts_with("etcd")) return;
-  // This is no reason to refuse the start: in Bitnami's image, a script enables authentication.
-  if (bare == "etcdrootpassword") {
-    log.warn("this variable does not enable authentication",
-             {{"environment-variable", variable}, {"advice", "Use --root-password-file."}});
-    return;
-  }
+  if (bare == "etcdrootpassword") return;  // ignored_protection.cc reports it
   const bool has_prefix = variable.starts_with(kPrefix);
   Nearest nearest;
   for (const auto& [name, flag] : flags.names()) {
@@ -106,7 +101,6 @@ void apply_environment(FlagSet& flags, const std::vector<std::string>& environme
   }
   std::set<std::string, std::less<>> shadowed;
   std::set<std::string, std::less<>> known{std::string{kVersionVariable}};
-  if (!image_data_dir(environment).empty()) known.insert("ETCD_ROOT_PASSWORD");
   for (const auto& [name, flag] : flags.names()) {
     const std::string variable = variable_name(name);
     if (flags.is_set(name)) {

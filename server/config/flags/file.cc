@@ -6,7 +6,6 @@
 #include <fstream>
 #include <map>
 #include <optional>
-#include <set>
 #include <sstream>
 #include <sys/stat.h>
 #include <utility>
@@ -336,6 +335,8 @@ class FileReader {
       const auto inside = places_.lower_bound(path + '/');
       if (path == "backup-recipients" && (value.is_null() || joined_text(value) == "")) {
         ignored.push_back({key, "The value is empty."});
+      } else if (path == "root-password-file" && value.is_null()) {
+        ignored.push_back({.key = key, .reason = "The value is empty.", .is_null = true});
       } else if (const auto place = places_.find(path); place != places_.end()) {
         if (!value.is_null()) apply_value(place->second, value);
       } else if (inside == places_.end() || !inside->first.starts_with(path + '/')) {
@@ -398,15 +399,15 @@ class FileReader {
   }
 
   void check_keys(const std::string& folder, const YamlNode& map) {
-    std::set<std::string> seen;
+    std::map<std::string, const YamlNode*> seen;
     for (const auto& [name, value] : map.entries) {
       if (!name->is_scalar()) continue;
       const std::string& key = name->text;
       if (value->is_null()) check_colon(*name);
-      if (key != "<<" && !seen.insert(small_letters(key)).second) {
-        ignored.push_back(
-            {folder + key, "Duplicate key; only one value is used. Remove the other."});
-      }
+      const YamlNode* const earlier = std::exchange(seen[small_letters(key)], value);
+      if (key == "<<" || earlier == nullptr) continue;
+      ignored.push_back({folder + key, "Duplicate key; only one value is used. Remove the other.",
+                         false, earlier->flattened()});
     }
   }
 

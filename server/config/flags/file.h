@@ -13,7 +13,8 @@ struct IgnoredKey {
   std::string key;  // "map/key"
   std::string reason;
   bool is_unknown = false;  // no setting has this name in this place
-  std::string value{};      // of an unknown key; see YamlNode::flattened()
+  std::string value{};      // of an unknown or repeated key; see YamlNode::flattened()
+  bool is_null = false;     // a known key without a value
 };
 
 // Applies the file's settings to `flags`. Keys are flag names in any letter case; some lie in maps

@@ -1,14 +1,13 @@
 #include "server/config/load/ignored_protection.h"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 
 #include "common/pack/age_keys.h"
 #include "server/config/config_error.h"
-#include "server/config/flags/environment.h"
 #include "server/config/flags/nearest.h"
 #include "server/config/flags/secrets.h"
+#include "server/membership/reach.h"
 
 namespace quorate::config {
 namespace {
@@ -37,22 +36,6 @@ void refuse_ignored(const Config& config, const std::string& name) {
         "--root-password-file (in the configuration file, if there is one), or remove the setting");
   }
   if (uploads_plain(config) && has_part(bare, "recipient")) refuse_plain(name + " has no effect");
-}
-
-// The bare name without the prefix of a variable.
-std::string_view without_program(std::string_view bare) {
-  for (const std::string_view prefix : {"etcd", "quoratedefault", "quorate"}) {
-    if (bare.starts_with(prefix)) return bare.substr(prefix.size());
-  }
-  return bare;
-}
-
-// `value` is that of a variable, or YAML such as "enabled: false".
-bool is_switched_off(std::string_view value) {
-  constexpr std::array<std::string_view, 11> kOff{"",  "false", "f",    "no",      "n",       "off",
-                                                  "0", "none",  "null", "disable", "disabled"};
-  if (!has_part(value, "\n")) value.remove_prefix(value.rfind(':') + 1);
-  return std::ranges::count(kOff, bare_name(value)) > 0;
 }
 
 // `name` may be a path in the file.
@@ -114,13 +97,6 @@ bool is_service_link(const std::string& variable, const std::string& value) {
          (variable.ends_with("_PORT") && has_part(value, "://"));
 }
 
-bool is_known_variable(const FlagSet& flags, const std::string& variable) {
-  return std::ranges::any_of(flags.names(), [&](const auto& each) {
-    const std::string own = variable_name(each.first);
-    return variable == own || variable == "QUORATE_DEFAULT" + own.substr(own.find('_'));
-  });
-}
-
 void check_unknown_variable(const Config& config, const std::string& variable,
                             const std::string& value, const Log& log) {
   refuse_unknown(config, variable, value);
@@ -145,7 +121,82 @@ void check_foreign_variable(const Config& config, const std::string& variable,
            {{"environment-variable", variable}, {"advice", "Use --backup-recipients."}});
 }
 
+std::vector<Url> urls_for_clients(const Config& config) {
+  std::vector<Url> urls = config.listen.client_urls;
+  urls.insert(urls.end(), config.listen.client_http_urls.begin(),
+              config.listen.client_http_urls.end());
+  return urls;
+}
+
+// Many recipes set the flags for certificates, and listen only on http://localhost.
+bool is_plain_and_local(const std::vector<Url>& urls) {
+  return std::ranges::none_of(urls, &Url::is_tls) &&
+         std::ranges::all_of(urls, membership::is_local);
+}
+
+// True if the settings that the server has read leave out what `unread` asks for.
+bool lacks_protection(const Config& config, const UnreadSetting& unread) {
+  const TlsConfig& tls = unread.is_for_peers ? config.peer_tls : config.client_tls;
+  const bool demands_certificate = tls.client_cert_auth || !tls.trusted_ca_file.empty();
+  const std::vector<Url> client_urls = urls_for_clients(config);
+  // A running cluster turns on peer TLS with the flags first, and with the URLs later.
+  const bool is_exempt = unread.is_for_peers
+                             ? std::ranges::none_of(config.listen.peer_urls, &Url::is_tls)
+                             : is_plain_and_local(client_urls);
+  switch (unread.protection) {
+    case Protection::login:
+      return !config.auth.has_root_password();
+    case Protection::login_or_certificate:
+      return !config.auth.has_root_password() &&
+             !(demands_certificate && std::ranges::all_of(client_urls, &Url::is_tls));
+    case Protection::certificate:
+      return !is_exempt && !demands_certificate;
+    case Protection::ca:
+      return !is_exempt && tls.trusted_ca_file.empty();
+    case Protection::crl:
+      return !is_exempt && tls.crl_file.empty();
+    case Protection::allowed_names:
+      return !is_exempt && tls.allowed_cns.empty() && tls.allowed_hostnames.empty();
+  }
+  return true;
+}
+
+// The flags that demand client certificates, although other machines connect only without TLS.
+// check_start() refuses a CRL and allowed names without one of these flags.
+std::vector<std::string> flags_without_tls(const Config& config) {
+  const std::vector<Url> urls = urls_for_clients(config);
+  if (std::ranges::any_of(urls, &Url::is_tls) || is_plain_and_local(urls)) return {};
+  std::vector<std::string> flags;
+  if (config.client_tls.client_cert_auth) flags.emplace_back("--client-cert-auth");
+  if (!config.client_tls.trusted_ca_file.empty()) flags.emplace_back("--trusted-ca-file");
+  return flags;
+}
+
 }  // namespace
+
+std::vector<IgnoredProtection> find_ignored_protection(const Config& config,
+                                                       const UnreadSettings& unread,
+                                                       const Log& log) {
+  std::vector<IgnoredProtection> found;
+  const auto add = [&](const std::string& setting, bool is_login, const std::string& advice) {
+    if (std::ranges::count(found, setting, &IgnoredProtection::setting) > 0) return;
+    const std::string wanted = is_login ? "a login" : "a check of certificates";
+    found.push_back(
+        {setting, setting + " asks for " + wanted + ", but has no effect. " + advice, is_login});
+    log.warn(is_login ? "a setting does not enable authentication"
+                      : "a setting does not make the server check certificates",
+             {{"setting", setting}, {"advice", advice}});
+  };
+  for (const std::string& flag : flags_without_tls(config)) {
+    add(flag, false, "No client URL has TLS. Write https in --listen-client-urls.");
+  }
+  for (const UnreadSetting& each : unread.all()) {
+    const bool is_login =
+        each.protection == Protection::login || each.protection == Protection::login_or_certificate;
+    if (lacks_protection(config, each)) add(each.name, is_login, each.advice);
+  }
+  return found;
+}
 
 void check_protection(const Config& config, const FlagSet& flags,
                       const std::vector<std::string>& environment, const Log& log) {
@@ -173,7 +224,7 @@ void check_protection(const Config& config, const FlagSet& flags,
 void check_protection_in_file(const Config& config, const FlagSet& values,
                               const std::vector<IgnoredKey>& ignored) {
   for (const IgnoredKey& each : ignored) {
-    refuse_ignored(config, each.key);
+    if (!each.is_null) refuse_ignored(config, each.key);
     if (each.is_unknown) refuse_unknown(config, each.key, each.value);
   }
   if (values.is_set("root-password-file")) refuse_ignored(config, "root-password-file");

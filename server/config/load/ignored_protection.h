@@ -8,6 +8,7 @@
 #include "common/log/log.h"
 #include "server/config/flags/file.h"
 #include "server/config/flags/flag_set.h"
+#include "server/config/load/unread_settings.h"
 
 namespace quorate::config {
 
@@ -18,5 +19,12 @@ void check_protection(const Config& config, const FlagSet& flags,
 // Checks the configuration file. Throws ConfigError.
 void check_protection_in_file(const Config& config, const FlagSet& values,
                               const std::vector<IgnoredKey>& ignored);
+
+// Returns and logs the settings that ask for a login or for certificates in vain. Only the
+// bootstrap knows whether this machine is a new server, so it decides whether they stop the start.
+// Requires: `config` is complete.
+[[nodiscard]] std::vector<IgnoredProtection> find_ignored_protection(const Config& config,
+                                                                     const UnreadSettings& unread,
+                                                                     const Log& log);
 
 }  // namespace quorate::config

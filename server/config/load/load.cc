@@ -127,8 +127,8 @@ std::vector<std::string> given_beside_file(const FlagSet& flags, const Surroundi
   return given;
 }
 
-std::vector<ValueWarning> read_file(Loaded& to, const std::string& path,
-                                    const Surroundings& around) {
+std::vector<ValueWarning> read_file(Loaded& to, const std::string& path, const Surroundings& around,
+                                    UnreadSettings& unread) {
   to.config = defaults();  // discards the values of the flags
   FlagSet values{to.config};
   const auto ignored = apply_file(values, path);
@@ -140,6 +140,7 @@ std::vector<ValueWarning> read_file(Loaded& to, const std::string& path,
                 {{"key", loggable({}, each.key)}, {"reason", each.reason}});
   }
   check_protection_in_file(to.config, values, ignored);
+  unread.add_file(values, ignored);
   to.log.info("read the configuration file, which replaces all flags and variables",
               {{"path", path}});
   return warnings;
@@ -147,7 +148,7 @@ std::vector<ValueWarning> read_file(Loaded& to, const std::string& path,
 
 // Bitnami's script passes this file to etcd if it exists. It may name the data directory, or turn
 // TLS on. A store in the preset has always run without it.
-void check_bitnami_file(const Loaded& to, const Surroundings& around) {
+void check_bitnami_file(const Loaded& to, const Surroundings& around, UnreadSettings& unread) {
   const std::string file = "/opt/bitnami/etcd/conf/etcd.yaml";
   if (!path_exists(file)) return;
   const std::string advice = "Set ETCD_CONFIG_FILE=" + file + ", or unmount the file";
@@ -156,6 +157,7 @@ void check_bitnami_file(const Loaded& to, const Surroundings& around) {
     refuse(problem + ". " + advice);
   }
   to.log.warn(problem, {{"advice", advice}});
+  unread.add_unused_file(file);
 }
 
 // As in Bitnami's image, the variable counts beside a configuration file, and a password file wins.
@@ -178,7 +180,7 @@ void drop_repeated_data_dir(std::vector<std::string>& environment, const std::st
   }
 }
 
-std::vector<ValueWarning> read_values(Loaded& to, Surroundings around) {
+std::vector<ValueWarning> read_values(Loaded& to, Surroundings around, UnreadSettings& unread) {
   drop_image_variable(around.environment);
   const std::string program = around.args.empty() ? "quorate" : program_name(around.args[0]);
   FlagSet flags{to.config, program};
@@ -189,11 +191,13 @@ std::vector<ValueWarning> read_values(Loaded& to, Surroundings around) {
   if (file.empty()) file = value_of(around.environment, variable_name("config-file"));
   file = meant_path(file, value_of(around.environment, "HOME"));
   if (!file.empty()) {
-    auto warnings = read_file(to, file, around);
+    auto warnings = read_file(to, file, around, unread);
     if (const auto given = given_beside_file(flags, around); !given.empty()) {
       to.log.warn("settings outside the configuration file have no effect", {{"settings", given}});
     }
     check_protection(to.config, flags, around.environment, to.log);
+    unread.add_command_line(flags, around.environment);
+    unread.add_beside_file(flags, around.environment);
     return warnings;
   }
   const bool has_data_dir_flag = flags.is_set("data-dir");
@@ -201,11 +205,13 @@ std::vector<ValueWarning> read_values(Loaded& to, Surroundings around) {
   apply_environment(flags, around.environment, to.log);
   if (const std::string preset = image_data_dir(around.environment); !preset.empty()) {
     to.config.member.is_data_dir_preset = !has_data_dir_flag && to.config.member.data_dir == preset;
-    check_bitnami_file(to, around);
+    check_bitnami_file(to, around, unread);
   }
   drop_defaults(to.config, flags, Source::command_line);
   fit_to(around.resources, to.config, flags);
   check_protection(to.config, flags, around.environment, to.log);
+  unread.add_command_line(flags, around.environment);
+  unread.add_unused_file(value_of(around.environment, "ETCD_CONF_FILE"));  // Bitnami's variable
   return switch_log(to, flags, around);
 }
 
@@ -335,8 +341,9 @@ Loaded load(const Surroundings& around, const Clock& clock) {
   open_log(to, LogConfig{});  // standard error, until the configuration is read
   const auto say_running = [&] { to.log.info("Running: ", {{"args", loggable(around.args)}}); };
   std::vector<ValueWarning> warnings;
+  UnreadSettings unread;
   try {
-    warnings = read_values(to, around);
+    warnings = read_values(to, around, unread);
     to.config.member.configured_machine = machine_of(to.config.member, to.config.cluster);
     use_host_name(to.config, around.host_name);
     check(to.config, to.log);
@@ -368,6 +375,7 @@ Loaded load(const Surroundings& around, const Clock& clock) {
     error.is_logged = true;
     throw;
   }
+  to.config.auth.ignored = find_ignored_protection(to.config, unread, to.log);
   say_settings(to.config, data, to.log);
   return to;
 }

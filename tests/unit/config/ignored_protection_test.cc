@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "server/config/flags/environment.h"
 #include "tests/unit/common/temp_dir.h"
 #include "tests/unit/config/try_load.h"
 
@@ -148,6 +149,166 @@ TEST_CASE("a secret key of age in an unknown variable is not logged") {
   const Tried tried = try_load({kToBucket}, {"ETCD_IDENTITY=AGE-SECRET-KEY-1MADEUP"});
   CHECK(is_refused_with(tried, "holds an age key"));
   for (const std::string& line : tried.log) CHECK(line.find("MADEUP") == std::string::npos);
+}
+
+using Strings = std::vector<std::string>;
+
+const std::string kTlsFile =
+    "listen-client-urls: https://127.0.0.1:1\nlisten-peer-urls: https://127.0.0.1:2\n"
+    "peer-transport-security: {auto-tls: true}\nclient-transport-security:\n  auto-tls: true\n";
+
+Strings ignored_in(const Tried& tried) {
+  if (tried.error) FAIL(std::string{tried.error->what()});
+  Strings names;
+  for (const IgnoredProtection& each : tried.config->auth.ignored) names.push_back(each.setting);
+  return names;
+}
+
+Strings ignored_with_file(const std::string& text, Strings args = {},
+                          const Strings& environment = {}) {
+  const TempDir dir;
+  std::ofstream{dir.file("etcd.yaml")} << text << '\n';
+  args.push_back("--config-file=" + dir.file("etcd.yaml"));
+  return ignored_in(try_load(args, environment));
+}
+
+Strings ignored_with_tls(Strings args, const Strings& environment = {}) {
+  args.insert(args.begin(), {"--listen-client-urls=https://127.0.0.1:1", "--auto-tls",
+                             "--advertise-client-urls=https://127.0.0.1:1",
+                             "--listen-peer-urls=https://127.0.0.1:2", "--peer-auto-tls"});
+  return ignored_in(try_load(args, environment));
+}
+
+TEST_CASE("client certificates need an https URL, unless all URLs are local") {
+  const auto ignored_at = [](const std::string& urls, const std::string& more = "--name=a") {
+    return ignored_in(try_load({"--listen-client-urls=" + urls, more, "--auto-tls",
+                                "--advertise-client-urls=http://a:1", "--client-cert-auth",
+                                "--trusted-ca-file=ca"}));
+  };
+  const Strings both{"--client-cert-auth", "--trusted-ca-file"};
+  for (const char* urls :
+       {"http://0.0.0.0:1", "http://[::]:1", "http://localhost:1,http://192.0.2.1:1"}) {
+    CHECK_MESSAGE(ignored_at(urls) == both, urls);
+  }
+  CHECK(ignored_at("http://localhost:1", "--listen-client-http-urls=http://0.0.0.0:2") == both);
+  CHECK(ignored_at("http://0.0.0.0:1", "--listen-metrics-urls=https://0.0.0.0:2") == both);
+  for (const char* urls : {"http://localhost:1,http://127.0.0.2:1,http://[::1]:1", "unix://a:1",
+                           "http://0.0.0.0:1,https://0.0.0.0:2"}) {
+    CHECK_MESSAGE(ignored_at(urls).empty(), urls);
+  }
+  CHECK(ignored_at("http://localhost:1", "--listen-metrics-urls=http://0.0.0.0:2").empty());
+}
+
+TEST_CASE("peer settings beside http peer URLs are not ignored protection") {
+  CHECK(ignored_in(try_load({"--listen-peer-urls=http://0.0.0.0:1", "--peer-client-cert-auth",
+                             "--peer-trusted-ca-file=/dev/null"}))
+            .empty());
+  CHECK(ignored_with_file("peer-client-cert-auth: true", {"--peer-trusted-ca-file=ca"}).empty());
+}
+
+TEST_CASE("a flag or a variable that asks for certificates is ignored beside a file") {
+  for (const std::string flag :
+       {"client-cert-auth", "trusted-ca-file", "client-crl-file", "client-cert-allowed-hostname",
+        "peer-client-cert-auth", "peer-trusted-ca-file", "peer-crl-file", "peer-cert-allowed-cn",
+        "peer-cert-allowed-hostname"}) {
+    CAPTURE(flag);
+    const std::string variable = variable_name(flag);
+    CHECK(ignored_with_file(kTlsFile, {"--" + flag + "=true"}) == Strings{"--" + flag});
+    CHECK(ignored_with_file(kTlsFile, {}, {variable + "=true"}) == Strings{variable});
+    CHECK(ignored_with_file(kTlsFile, {}, {variable + '='}).empty());
+    CHECK(ignored_with_file("name: local", {"--" + flag + "=true"}).empty());
+  }
+  CHECK(ignored_with_file(kTlsFile, {"--client-cert-auth=false"}).empty());
+  const Strings flags{"--client-cert-auth", "--trusted-ca-file=ca"};
+  CHECK(ignored_with_file(kTlsFile + "  trusted-ca-file: ca", flags).empty());
+  CHECK(ignored_with_file(kTlsFile + "  client-cert-auth: true", flags) ==
+        Strings{"--trusted-ca-file"});
+}
+
+TEST_CASE("no other flag counts as a request for protection") {
+  Config config;
+  const FlagSet flags{config};
+  Strings environment;
+  for (const auto& [name, flag] : flags.names()) {
+    if (name == "config-file" || name == "root-password-file") continue;
+    environment.push_back(variable_name(name) + "=true");
+  }
+  CHECK(ignored_with_file(kTlsFile, {}, environment).size() == 9);  // those of the previous case
+}
+
+TEST_CASE("a key that asks for protection is ignored if it is misspelt, misplaced or repeated") {
+  const std::pair<std::string, std::string> cases[] = {
+      {"root-pasword-file: p", "root-pasword-file"},
+      {"root-password-file:", "root-password-file"},
+      {"root-password: hidden", "root-password"},
+      {"auth: {enabled: true}", "auth/enabled"},
+      {"client-cert-auth: true", "client-cert-auth"},
+      {"peer-cert-allowed-cn: [a, b]", "peer-cert-allowed-cn"},
+      {"ETCD_TRUSTED_CA_FILE: ca", "ETCD_TRUSTED_CA_FILE"},
+      {"client-transport-security.client-cert-auth: true",
+       "client-transport-security.client-cert-auth"},
+      {"  clinet-cert-auth: yes", "client-transport-security/clinet-cert-auth"},
+      {"  ca-file: ca", "client-transport-security/ca-file"},
+      {"  crl-file: list", "client-transport-security/crl-file"},
+      {"etcd:\n  tls:\n    trusted-ca-file: ca", "etcd/tls/trusted-ca-file"},
+      {"  client-cert-auth: true\nclient-transport-security: {auto-tls: true}",
+       "client-transport-security/client-cert-auth"},
+      {"  trusted-ca-file: ca\n  trusted-ca-file: ''", "client-transport-security/trusted-ca-file"},
+      {"  client-cert-auth: true\npeer-transport-securty: {client-cert-auth: true}",
+       "peer-transport-securty/client-cert-auth"},
+      {"---\nroot-pasword-file: p", "root-pasword-file"},
+  };
+  for (const auto& each : cases) {
+    CHECK_MESSAGE(ignored_with_file(kTlsFile + each.first) == Strings{each.second}, each.first);
+  }
+  for (const char* text : {"client-cert-auth: false", "trusted-ca-file:", "  trusted-ca-file:",
+                           "  client-cert-auth: false\n  client-cert-auth: true",
+                           "  client-cert-auth: true\nclient-cert-auth: true",
+                           "---\nclient-cert-auth: false # later\ntrusted-ca-file: ''"}) {
+    CHECK_MESSAGE(ignored_with_file(kTlsFile + text).empty(), text);
+  }
+}
+
+TEST_CASE("an unknown variable is ignored protection only if it asks for some") {
+  for (const std::string entry :
+       {"ETCD_ROOT_PASSWORD=no", "ETCD_ROOT_PASSWD=x", "QUORATE_ROOT_PASSWORD=x",
+        "ETCD_ROOT_PASWORD_FILE=p", "ETCD_ENABLE_AUTH=true", "ALLOW_NONE_AUTHENTICATION=no",
+        "ALLOW_NONE_AUTHENTICATION=never", "ETCD_CLIENT_CERT_AUT=1", "etcd_client_cert_auth=true",
+        "ETCD_CFG_CLIENT_CERT_AUTH=true", "ETCD_PEER_CA_FILE=ca", "ETCD_PER_TRUSTED_CA_FILE=ca"}) {
+    CHECK_MESSAGE(ignored_with_tls({}, {entry}) == Strings{entry.substr(0, entry.find('='))},
+                  entry);
+  }
+  CHECK(ignored_with_tls(
+            {}, {"ETCD_ROOT_PASSWORD=", "ALLOW_NONE_AUTHENTICATION=yes", "ETCD_ENABLE_AUTH=false",
+                 "ETCD_CLIENT_CERT_PATH=/a", "ETCD_CLIENT_CRT_FILE=a", "ETCD_CLIENT_CSR_FILE=a",
+                 "ETCD_CA_CERT=a", "ETCD_PASSWORD=a", "ETCD_ROOT_PATH=/a", "ETCDCTL_CA_FILE=a",
+                 "ETCD_AUTH_PORT=tcp://192.0.2.1:80", "MINIO_ROOT_PASSWORD=a"})
+            .empty());
+}
+
+TEST_CASE("another setting may give the protection") {
+  const Strings variables{"ETCD_ROOT_PASSWORD=x", "ALLOW_NONE_AUTHENTICATION=no"};
+  CHECK(ignored_with_tls({"--root-password-file=p"}, variables).empty());
+  CHECK(ignored_with_tls({"--client-cert-auth"}, variables) == Strings{"ETCD_ROOT_PASSWORD"});
+  CHECK(ignored_with_tls({}, {variables[0], variables[1], "QUORATE_IMAGE_DATA_DIR=/a"}).empty());
+}
+
+TEST_CASE("a request for protection is found inside another value") {
+  const Strings flag{"--client-cert-auth"};
+  CHECK(ignored_with_tls({"--host-whitelist", "--client-cert-auth"}) == flag);
+  CHECK(ignored_with_tls({"--name=a --client-cert-auth"}) == flag);
+  CHECK(ignored_with_tls({}, {"ETCD_OPTS=--name a --client-cert-auth"}) == flag);
+  CHECK(ignored_with_tls(flag, {"ETCD_OPTS=--name a --client-cert-auth"}).empty());
+  CHECK(ignored_with_tls({}, {"ETCD_NAME=a ETCD_CLIENT_CERT_AUTH=true"}) ==
+        Strings{"ETCD_CLIENT_CERT_AUTH"});
+}
+
+TEST_CASE("a request for protection is found in the file of Bitnami's variable") {
+  const TempDir dir;
+  const Strings variable{"ETCD_CONF_FILE=" + dir.file("etcd.yaml")};
+  CHECK(ignored_with_tls({}, variable).empty());
+  std::ofstream{dir.file("etcd.yaml")} << "client-transport-security: {client-cert-auth: true}\n";
+  CHECK(ignored_with_tls({}, variable) == Strings{"client-cert-auth"});
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "common/sys/resolved_url.h"
 #include "common/text/hex.h"
 #include "common/version.h"
+#include "server/bootstrap/decision/groups.h"
 #include "server/bootstrap/discovery/discover.h"
 #include "server/bootstrap/founding/bootstrapper.h"
 #include "server/bootstrap/founding/promise_file.h"
@@ -47,6 +48,15 @@ void make_member_dir(const datadir::Layout& place) {
     throw std::runtime_error{"cannot create directory " + place.member.string() + ": " +
                              made.error().message};
   }
+}
+
+// Call this only for a machine that would create a cluster: an upgrade or a repair must not stop
+// one. Call it before anything is stored, or the next start would count as one with data.
+void refuse_ignored_protection(const config::Config& config) {
+  if (config.auth.ignored.empty()) return;
+  std::string message = "a new server does not start without the protection that was asked for: ";
+  for (const config::IgnoredProtection& each : config.auth.ignored) message += each.problem + ' ';
+  throw std::runtime_error{message + "To serve without this protection, remove each such setting"};
 }
 
 bool is_undecided(const std::vector<std::string>& versions) {
@@ -200,6 +210,7 @@ Beginning Start::begin() {
         " holds no data. Specify the cluster with --join, or check --data-dir"};
   }
   if (config::uses_discovery_service(config_)) {
+    refuse_ignored_protection(config_);  // before the service registers this machine
     const discovery::Place place{place_.member, [&] { return make_with_parents(place_.member); },
                                  datadir::has_log(place_)};
     const discovery::Discovered found = discovery::discover(config_, place, log);
@@ -222,6 +233,7 @@ Beginning Start::found_or_join() {
   }
   Waiting waiting = waiting_self(self_, place_);
   if (waiting.promise && waiting.promise->stage == Promise::Stage::kept) {
+    refuse_ignored_protection(config_);
     return beginning_of_initial_member(waiting);
   }
   ProbeOptions options = options_;
@@ -232,6 +244,7 @@ Beginning Start::found_or_join() {
   std::optional<Beginning> outcome;
   while (!outcome) {
     const Actions actions = bootstrapper.step(probe_now(options, bootstrapper.also_ask()));
+    if (bootstrapper.report().promise) refuse_ignored_protection(config_);
     if (PosixDisk disk; actions.must_save) save_promise(disk, place_.member, bootstrapper.report());
     publish(bootstrapper.report());
     if (actions.action == Action::wait) {
@@ -258,8 +271,10 @@ Probe Start::await_decision_as_listed(MemberId id, std::vector<Url> others,
   self.listed = std::move(others);
   ProbeOptions options = options_;
   options.left_out = self.report.peer_urls;
+  // With ignored protection, a running cluster that the probe misses would stop the start.
+  const auto timeout = config_.auth.ignored.empty() ? kQuickProbe : kFullProbe;
   for (Pauses pauses{runtime_.log, "this member cannot start"};;) {
-    Probe probe = probe_now(options, whom_to_ask(self), kQuickProbe);
+    Probe probe = probe_now(options, whom_to_ask(self), timeout);
     Probe all = probe;
     if (heard_before) all.running.push_back(*heard_before);
     const Decision decision = decide(self, all);
@@ -276,7 +291,13 @@ Probe Start::await_decision_as_listed(MemberId id, std::vector<Url> others,
 Beginning Start::found_as_listed(const InitialCluster& cluster, const std::string& token,
                                  std::string name) {
   datadir::FirstCluster first{cluster, config_.member.name, token};
-  (void)await_decision_as_listed(first.identity().member, others_of(cluster, config_.member.name));
+  const wal::Identity identity = first.identity();
+  const Probe probe =
+      await_decision_as_listed(identity.member, others_of(cluster, config_.member.name));
+  const bool is_late = std::ranges::any_of(probe.running, [&](const Running& each) {
+    return each.cluster == identity.cluster && works(each, probe);
+  });
+  if (!is_late) refuse_ignored_protection(config_);
   return {std::move(first), std::move(name)};
 }
 

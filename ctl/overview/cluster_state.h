@@ -96,6 +96,7 @@ struct MemberState {
   std::int64_t gap_bytes = 0;         // the part of size_in_use that a repack would free
   std::string repack_obstacle{};
   std::map<std::string, std::int64_t> kept_backends{};  // the bytes of each, by its path
+  std::vector<std::string> ignored_protection{};        // the names of the settings
   std::int64_t uptime_seconds = 0;
   std::int64_t clients_shed = 0;       // lately
   std::uint64_t audit_lines_lost = 0;  // since its start; 0 again after half an hour without a loss

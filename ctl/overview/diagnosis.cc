@@ -505,6 +505,11 @@ void Judge::check_setup(const MemberState& member) {
         "The variable applies only to a new store. Run `quoratectl user add root` and `quoratectl "
         "auth enable`, or remove the variable.");
   }
+  for (const std::string& setting : member.ignored_protection) {
+    add(Health::warning, "ignored-protection",
+        fmt::format("{} of {} asks for protection, but has no effect.", shown(setting), name),
+        "Its server log names the remedy at each start. Apply that, or remove the setting.");
+  }
 }
 
 void Judge::check_audit(const MemberState& member) {

@@ -160,6 +160,9 @@ void take_metrics(std::string_view page, MemberState& member) {
   member.is_corrupt = gauge(page, "quorate_server_is_damaged") == 1;
   member.has_moved_data = gauge(page, "quorate_data_directory_moved") == 1;
   member.has_unused_password = gauge(page, "quorate_root_password_unused") == 1;
+  for (const Metric& metric : metrics_named(page, "quorate_protection_ignored")) {
+    if (metric.count() > 0) member.ignored_protection.push_back(metric.label("setting"));
+  }
   const auto term = gauge(page, "quorate_raft_last_term");
   const auto index = gauge(page, "quorate_raft_last_index");
   if (term && index) member.position = LogPosition{*term, *index};

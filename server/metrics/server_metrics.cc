@@ -134,6 +134,11 @@ Server::Server(Registry& r)
       root_password_unused{
           r, "quorate_root_password_unused",
           "1 if a container has ETCD_ROOT_PASSWORD while authentication is disabled, 0 otherwise."},
+      protection_ignored{
+          r,
+          "quorate_protection_ignored",
+          "1 if this setting asks for a login or for certificates but has no effect, 0 otherwise.",
+          {"setting"}},
       audit_lines_lost{
           r, "quorate_audit_lines_lost_total",
           "Total number of audit log lines dropped because the output was full or slow."},

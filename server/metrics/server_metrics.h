@@ -57,6 +57,7 @@ struct Server {
   // ---- Updated by the main thread (wiring).
   Gauge connections_shed_lately;     // quorate_client_connections_shed_lately
   Gauge root_password_unused;        // quorate_root_password_unused
+  Family<Gauge> protection_ignored;  // quorate_protection_ignored: setting
   Counter audit_lines_lost;          // quorate_audit_lines_lost_total
   Family<Gauge> certificate_expiry;  // quorate_certificate_expiry_timestamp_seconds: file, purpose
 

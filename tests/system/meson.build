@@ -206,6 +206,7 @@ process_tests = {
   'security/certificate_files' : {'args' : with_ctl},
   'security/certificate_rules' : {'args' : with_ctl, 'timeout' : 600},
   'security/gateway_certificate' : {},
+  'security/ignored_protection' : {'args' : with_ctl, 'timeout' : 180},
   'security/late_follower' : {},
   'security/peer_tls' : {},
   'security/revoked_clients' : {'args' : with_ctl, 'timeout' : 180},

@@ -246,13 +246,6 @@ class RootPassword(MemberCase):
                     done = self.run_ctl(member, "--user=root", "user", "list", stdin=file)
                 self.assertEqual(done.returncode, 0, done.stderr)
 
-    def test_the_variable_of_other_images_gets_a_warning(self):
-        member, = form([self.member("a")])
-        member.environment = {"ETCD_ROOT_PASSWORD": "hidden"}
-        start_all([member])
-        member.await_line("this variable does not enable authentication")
-        self.assertNotIn("hidden", member.log())
-
     def findings(self, member, *flags):
         status = json.loads(self.run_ctl(member, *flags, "status", "-w", "json").stdout)
         return [finding["kind"] for finding in status["findings"]]

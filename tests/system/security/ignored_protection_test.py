@@ -1,0 +1,158 @@
+"""A setting that asks for a login or a certificate takes effect, or a new server does not start."""
+
+import json
+import os
+import shutil
+from pathlib import Path
+
+from support.cases.member_case import MemberCase, main
+from support.certificates import issue
+from support.cluster import form, start_all
+from support.ctl import ctl_output, endpoints, run_ctl
+from support.ports import free_port
+from support.waiting import wait_for
+
+REFUSED = "a new server does not start"
+VARIABLE = "ETCD_ROOT_PASSWORD"
+ASKS = {VARIABLE: "hidden"}
+
+
+class IgnoredProtection(MemberCase):
+    def asking(self, name, *flags):
+        member = self.member(name, *flags)
+        member.environment = ASKS
+        return member
+
+    def assert_refused(self, member, setting, *flags):
+        for _ in range(2):  # the first start must leave nothing that counts as data
+            message = json.loads(self.refusal(member, *flags))
+            self.assertRegex(str(message), f"{REFUSED}.* {setting} asks for")
+            self.assertNotIn("hidden", member.log())
+
+    def assert_reported(self, member, setting, *flags):
+        done = run_ctl(endpoints(member), "--command-timeout=30s", *flags, "status", "-w", "json")
+        self.assertEqual([each["problem"] for each in json.loads(done.stdout)["findings"]
+                          if each["kind"] == "ignored-protection"],
+                         [f"{setting} of {member.name} asks for protection, but has no effect."]
+                         if setting else [])
+        self.assertEqual(done.returncode, 1 if setting else 0, done.stdout)
+
+    def with_file(self, member, text):
+        """The member listens on https too. `text` continues its client-transport-security."""
+        cert, key = issue(self.directory, "server", hosts="IP:127.0.0.1")
+        Path(self.path("quorate.yaml")).write_text(
+            f"name: {member.name}\ndata-dir: {member.directory}\n"
+            f"listen-peer-urls: {member.peer_url}\nadvertise-client-urls: {member.url}\n"
+            f"listen-client-urls: {member.url},https://127.0.0.1:{free_port()}\n"
+            f"client-transport-security:\n  cert-file: {cert}\n  key-file: {key}\n{text}\n",
+            encoding="utf-8")
+        return f"--config-file={self.path('quorate.yaml')}"
+
+    def test_each_way_to_ask_stops_a_new_server_and_is_reported_by_one_with_data(self):
+        member = self.member("a")
+        everywhere = f"--listen-client-urls=http://0.0.0.0:{member.port}"
+        cases = (("--client-cert-auth", {}, [everywhere, "--client-cert-auth"], None),
+                 ("ALLOW_NONE_AUTHENTICATION", {"ALLOW_NONE_AUTHENTICATION": "no"}, [], None),
+                 (VARIABLE, ASKS, [], None),
+                 ("root-pasword-file", {}, [], "root-pasword-file: password"),
+                 ("--client-cert-auth", {}, ["--client-cert-auth"], ""),
+                 ("client-cert-auth", {}, [], "client-cert-auth: true"))
+        for has_data in (False, True):
+            for setting, member.environment, flags, text in cases:
+                with self.subTest(setting=setting, text=text, has_data=has_data):
+                    more = [] if text is None else [self.with_file(member, text)]
+                    if has_data:
+                        self.assert_reported(member.start(*flags, *more), setting)
+                    else:
+                        self.assert_refused(member, setting, *flags, *more)
+                        self.assertFalse(os.path.exists(member.directory))
+                member.kill()
+            member.environment = {}
+            self.assert_reported(member.start(), None)
+            member.stop()
+
+    def test_a_request_for_a_login_is_reported_only_while_authentication_is_off(self):
+        member = self.single("--bcrypt-cost=4")
+        member.stop()
+        member.environment = ASKS
+        self.assert_reported(member.start(), VARIABLE)
+        member.stop()
+        Path(self.path("password")).write_text("secret", encoding="ascii")
+        member.start(f"--root-password-file={self.path('password')}")
+        root = ("--user=root:secret", "--dial-timeout=30s")
+        self.assert_reported(member, None, *root)
+        member.stop()
+        self.assert_reported(member.start(), None, *root)
+        ctl_output(endpoints(member), *root, "auth", "disable")
+        member.stop()
+        member.start(f"--root-password-file={self.path('password')}")
+        self.assert_reported(member, "--root-password-file")
+
+    def test_a_self_signed_certificate_does_not_count_as_data(self):
+        member = self.asking("a", "--peer-auto-tls",
+                             f"--listen-peer-urls=https://127.0.0.1:{free_port()}")
+        self.assert_refused(member, VARIABLE)
+        self.assertTrue(os.path.exists(self.path("a", "fixtures")))
+
+    def test_bootstrap_expect_founds_no_cluster_but_a_wiped_machine_joins(self):
+        a, b, c = members = [self.member(name, "--bootstrap-expect=3") for name in "abc"]
+        for member in members:
+            member.flags.append("--join=" + ",".join(each.url for each in members))
+        b.spawn()
+        c.spawn()
+        a.environment = ASKS
+        self.assert_refused(a, VARIABLE)
+        a.environment = {}
+        a.start().put("key", "kept")
+        for member in (b, c):
+            member.await_ready()
+        a.kill()
+        shutil.rmtree(a.directory)
+        a.environment = ASKS
+        a.spawn()
+        wait_for("the wiped machine votes again", lambda: a.responds("/readyz?include=peers"))
+        self.assertEqual(a.await_ready().get("key"), "kept")
+        self.assert_reported(a, VARIABLE)
+
+    def test_an_initial_member_starts_only_if_its_cluster_runs(self):
+        a, b, late = form([self.member("a"), self.member("b"), self.asking("c")])
+        self.assert_refused(late, VARIABLE)
+        start_all([a, b])
+        self.assertEqual(late.start().metric("quorate_protection_ignored", VARIABLE), 1)
+
+    def test_an_added_member_starts(self):
+        first, added = self.single(), self.asking("b")
+        first.ask("cluster/member/add", {"peerURLs": [added.peer_url]})
+        added.forms([first, added], "--initial-cluster-state=existing")
+        self.assertEqual(added.start().metric("quorate_protection_ignored", VARIABLE), 1)
+
+    def test_a_member_repairs_itself(self):
+        *_, member = self.cluster("abc", "--auto-repair")
+        member.put("key", "kept")
+        former = member.id()
+        member.stop()
+        Path(member.directory, "member", "table.db").write_bytes(b"corrupt!" * 1024)
+        member.environment = ASKS
+        member.spawn()
+        wait_for("the member votes again", lambda: member.responds("/readyz?include=peers"))
+        self.assertEqual(member.await_ready().get("key"), "kept")
+        self.assertNotEqual(member.id(), former)
+        self.assertEqual(member.metric("quorate_protection_ignored", VARIABLE), 1)
+
+    def test_a_restored_member_starts(self):
+        old, member = self.single(name="old"), self.asking("default")
+        ctl_output(endpoints(old), "--command-timeout=30s", "snapshot", "save", self.path("a.db"))
+        ctl_output("snapshot", "restore", self.path("a.db"), "--data-dir", member.directory)
+        self.assert_reported(member.start(), VARIABLE)
+
+    def test_a_refused_machine_does_not_register_for_discovery(self):
+        service = self.single(name="service")
+        service.put("/_etcd/registry/token/_config/size", "1")
+        before = service.status()["header"]["revision"]
+        self.assert_refused(self.asking("a"), VARIABLE, f"--discovery-endpoints={service.url}",
+                            "--discovery-token=token")
+        self.assertEqual(service.status()["header"]["revision"], before)
+
+
+if __name__ == "__main__":
+    main()

@@ -4,7 +4,7 @@
 #
 # Earlier files select their pods by the name alone, which also fits every release of the chart. A
 # StatefulSet's selector cannot change, so the pods get a second label, with a value that no Helm
-# release can have. The budget, the clients' service and --join select by both.
+# release can have. The budget, the policy, the clients' service and --join select by both.
 set -euo pipefail
 
 own='app.kubernetes.io/instance: plain_manifest'
@@ -24,6 +24,14 @@ END
 echo "# Three members of Quorate in Kubernetes. docs/containers.md explains this file."
 echo "# manifest.sh generates it from the chart."
 render budget | sed -e 1d -e "/matchLabels:/a\\      $own"
+cat <<END
+---
+# Closes the peer port, and admits everybody to the other ports. Policies add up, so delete this one
+# if a policy of your own restricts the clients.
+END
+# Under the name quorate, `kubectl apply` might replace a policy of the user's.
+render network-policy | sed -e 1d -e 's/^  name: quorate$/&-peer-port/' \
+  -e "s|^\\( *\\)app.*/name: quorate$|&\\n\\1$own|"
 render services | sed "/type: ClusterIP/,\${/selector:/a\\    $own
 }"
 cat <<END

@@ -13,6 +13,31 @@ spec:
       app.kubernetes.io/instance: plain_manifest
       app.kubernetes.io/name: quorate
 ---
+# Closes the peer port, and admits everybody to the other ports. Policies add up, so delete this one
+# if a policy of your own restricts the clients.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: quorate-peer-port
+  labels:
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/instance: plain_manifest
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: quorate
+      app.kubernetes.io/instance: plain_manifest
+  policyTypes: [Ingress]
+  ingress:
+    # Members also use each other's client port, to join.
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: quorate
+              app.kubernetes.io/instance: plain_manifest
+    - ports: [{port: metrics}]
+    - ports: [{port: client}]
+---
 apiVersion: v1
 kind: Service
 metadata:

@@ -103,9 +103,11 @@ auth:
     caFilename: ca.crt
 
 networkPolicy:
-  enabled: false  # true: only members reach the peer port
+  # true: only members reach the peer port. Empty: true, unless Helm finds an ingress policy from
+  # outside this release that selects the members. Argo CD finds none: set false if you have one.
+  enabled: ""
   allowExternal: true  # false: only pods with the label FULLNAME-client=true reach the client port
-  extraIngress: []  # additional rules, for example for other namespaces
+  extraIngress: []  # additional rules, for other namespaces or the ports of sidecars and meshes
 
 auditLog:
   enabled: false  # written to stdout; the server log goes to stderr

@@ -430,13 +430,39 @@ class Chart(unittest.TestCase):
             self.assertEqual(metrics, {"ports": [{"port": "metrics"}]})
             self.assertEqual(clients["ports"], [{"port": "client"}])
             self.assertEqual("from" not in clients, allows_all)
-        self.assert_refused({"networkPolicy": {"allowExternal": False},
+        self.assert_refused({"networkPolicy": {"enabled": False, "allowExternal": False},
                              "serviceAccount": {"annotations": {"role": "a"}}},
                             "networkPolicy.enabled=true", "serviceAccount.create=true")
 
+    def test_the_network_policy_is_the_default_and_admits_further_listeners(self):
+        name = "NetworkPolicy/shop-quorate"
+        self.assertEqual(self.render({})[name],
+                         self.render({"networkPolicy": {"enabled": True}})[name])
+        self.assertNotIn(name, self.render({"networkPolicy": {"enabled": False}}))
+        mesh = {"ports": [{"port": 15020}]}
+        _, metrics, clients, extra = self.render({
+            "networkPolicy": {"extraIngress": [mesh]},
+            "extraArgs": ["--listen-client-urls=http://0.0.0.0:2379,http://[::1]:4001",
+                          "--listen-metrics-urls=http://0.0.0.0:2381, http://0.0.0.0:9090",
+                          "--listen-peer-urls=http://0.0.0.0:2380,http://0.0.0.0:7001"],
+            "extraEnvVars": variables(ETCD_LISTEN_CLIENT_HTTP_URLS="http://0.0.0.0:8080"),
+        })[name]["spec"]["ingress"]
+        self.assertEqual([each["port"] for each in metrics["ports"]], ["metrics", 9090])
+        self.assertEqual([each["port"] for each in clients["ports"]], ["client", 4001, 8080])
+        self.assertEqual(extra, mesh)
+
+    def test_the_policy_of_the_plain_manifest_selects_and_admits_only_its_own_pods(self):
+        objects = {each["kind"]: each["spec"]
+                   for each in yaml.safe_load_all((PACKAGING / "statefulset.yaml").read_text())}
+        own = {"matchLabels": objects["StatefulSet"]["template"]["metadata"]["labels"]}
+        self.assertEqual(objects["NetworkPolicy"]["podSelector"], own)
+        self.assertEqual(objects["NetworkPolicy"]["ingress"], [
+            {"from": [{"podSelector": own}]}, {"ports": [{"port": "metrics"}]},
+            {"ports": [{"port": "client"}]}])
+
     def test_the_plain_manifest_leads_no_client_to_a_release_of_the_chart(self):
         labels = self.render({})["StatefulSet/shop-quorate"]["spec"]["selector"]["matchLabels"]
-        objects = {f"{each['kind']}/{each['metadata']['name']}": each["spec"]["selector"]
+        objects = {f"{each['kind']}/{each['metadata']['name']}": each["spec"].get("selector")
                    for each in yaml.safe_load_all((PACKAGING / "statefulset.yaml").read_text())}
         for selector in (objects["Service/quorate"], objects["Service/quorate-join"],
                          objects["PodDisruptionBudget/quorate"]["matchLabels"]):
@@ -483,9 +509,9 @@ class Chart(unittest.TestCase):
             "autoCompactionMode": "revision", "autoCompactionRetention": 1000000,
             "extraEnvVars": [{"name": "ETCD_ELECTION_TIMEOUT", "value": "2500"}]}}, parent)
         self.assertEqual(sorted(name for name in objects if "-remove-members-" not in name),
-                         ["Client/shop-etcd", "ConfigMap/shop-etcd-fixed-names", "Secret/shop-etcd",
-                          "Service/shop-etcd", "Service/shop-etcd-headless",
-                          "StatefulSet/shop-etcd"])
+                         ["Client/shop-etcd", "ConfigMap/shop-etcd-fixed-names",
+                          "NetworkPolicy/shop-etcd", "Secret/shop-etcd", "Service/shop-etcd",
+                          "Service/shop-etcd-headless", "StatefulSet/shop-etcd"])
         self.assertEqual(objects["Secret/shop-etcd"]["data"], {"etcd-root-password": "c2VjcmV0"})
         self.assertEqual(objects["Service/shop-etcd"]["spec"]["ports"],
                          [{"name": "client", "port": 2479, "targetPort": "client"}])

@@ -59,6 +59,44 @@ class Upgrade(unittest.TestCase):
         self.assertEqual(done.returncode, 1 if refusal else 0, (values, done.stderr))
         self.assertIn(refusal, done.stderr)
 
+    def has_policy(self, spec, values=None, release=None):
+        """Whether the chart renders its policy beside a live one, which `release` has created."""
+        annotations = {"meta.helm.sh/release-name": release} if release else {}
+        live = {"metadata": {"name": "live", "annotations": annotations}, "spec": spec}
+        done = self.upgrade({"NetworkPolicy/": {"items": [live]}}, values or {})
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return "kind: NetworkPolicy" in done.stdout
+
+    def test_the_default_policy_gives_way_to_one_that_selects_a_member(self):
+        def term(key, operator, *values):
+            return {"matchExpressions": [{"key": key, "operator": operator, "values": values}]}
+        name = "app.kubernetes.io/name"
+        for selector, selects in (
+                ({}, True), ({"matchLabels": {name: "quorate", "team": "a"}}, True),
+                ({"matchLabels": {name: "quorate", "team": "b"}}, False),
+                ({"matchLabels": {"absent": ""}}, False),
+                ({"matchLabels": {"statefulset.kubernetes.io/pod-name": "shop-quorate-2"}}, True),
+                (term(name, "In", "web", "quorate"), True), (term(name, "In", "web"), False),
+                (term("absent", "NotIn", "a"), True), (term("team", "NotIn", "a"), False),
+                (term("team", "Exists"), True), (term("absent", "Exists"), False),
+                (term("absent", "DoesNotExist"), True), (term(name, "DoesNotExist"), False),
+                (term("team", "Exists") | {"matchLabels": {name: "web"}}, False)):
+            with self.subTest(selector):
+                self.assertEqual(self.has_policy({"podSelector": selector},
+                                                 {"podLabels": {"team": "a"}}), not selects)
+
+    def test_only_an_ingress_policy_from_outside_counts_and_an_explicit_value_wins(self):
+        ingress, egress = ({"podSelector": {}, "policyTypes": [each]}
+                           for each in ("Ingress", "Egress"))
+        self.assertTrue(self.has_policy(egress))
+        self.assertTrue(self.has_policy(ingress, release="shop"))
+        self.assertFalse(self.has_policy(ingress, release="other"))
+        self.assertTrue(self.has_policy(ingress, {"networkPolicy": {"enabled": True}}))
+        self.assertFalse(self.has_policy(egress, {"networkPolicy": {"enabled": False}}))
+        live = {"NetworkPolicy/": {"items": [{"metadata": {"name": "live"}, "spec": ingress}]}}
+        self.assert_outcome(live, {"networkPolicy": {"allowExternal": False}},
+                            "Set networkPolicy.enabled=true")
+
     def test_a_scale_down_drops_no_ready_pod(self):
         for pods, count, more, refusal in (
                 ("RRR", 2, {}, "for shop-quorate-2 first"), ("RRc", 2, {}, ""),

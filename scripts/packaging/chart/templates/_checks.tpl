@@ -83,8 +83,8 @@ Without the readiness probe, a rolling update would break quorum. Set readinessP
 {{- if and $v.serviceAccount.annotations (not $v.serviceAccount.create) }}
 serviceAccount.annotations requires serviceAccount.create=true.
 {{- end }}
-{{- if and (not $v.networkPolicy.enabled) (or $v.networkPolicy.extraIngress (not $v.networkPolicy.allowExternal)) }}
-networkPolicy is configured, but the ports would be open. Set networkPolicy.enabled=true.
+{{- if and (or $v.networkPolicy.extraIngress (not $v.networkPolicy.allowExternal)) (not (include "quorate.hasNetworkPolicy" .)) }}
+networkPolicy is configured, but the chart would create no policy. Set networkPolicy.enabled=true.
 {{- end }}
 {{- if and $v.service.loadBalancerSourceRanges (eq $v.service.type "NodePort") }}
 service.loadBalancerSourceRanges does not restrict a NodePort. Set service.type=LoadBalancer, or remove the ranges.

@@ -1,5 +1,5 @@
 {{- include "quorate.settle" . -}}
-{{- if .Values.networkPolicy.enabled -}}
+{{- if include "quorate.hasNetworkPolicy" . -}}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -14,8 +14,8 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{- include "quorate.selector" . | nindent 14 }}
-    - ports: [{port: metrics}]
-    - ports: [{port: client}]
+    - ports: [{port: metrics}{{ include "quorate.extraPorts" (list . "metrics") }}]
+    - ports: [{port: client}{{ include "quorate.extraPorts" (list . "client(-http)?") }}]
       {{- if not .Values.networkPolicy.allowExternal }}
       from:
         - podSelector:

@@ -2,6 +2,7 @@
 
 #include <cerrno>
 #include <csignal>
+#include <cstdint>
 #include <cstring>
 #include <fcntl.h>
 #include <filesystem>
@@ -87,7 +88,7 @@ ChildEnd end_of(int wait_status) {
 }
 
 int start_program(std::vector<std::string> words, std::vector<std::string> variables,
-                  ChildInput input, NewSession new_session, int& process) {
+                  ChildInput input, NewSession new_session, const ::sigset_t* mask, int& process) {
   const auto argv = pointers(words);
   const auto envp = pointers(variables);
   posix_spawn_file_actions_t actions;
@@ -97,12 +98,12 @@ int start_program(std::vector<std::string> words, std::vector<std::string> varia
   }
   posix_spawnattr_t attributes;
   posix_spawnattr_init(&attributes);
-  if (new_session == NewSession::yes) {
-    sigset_t none;
-    sigemptyset(&none);
-    posix_spawnattr_setsigmask(&attributes, &none);
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK);
+  int flags = new_session == NewSession::yes ? POSIX_SPAWN_SETSID : 0;
+  if (mask != nullptr) {
+    posix_spawnattr_setsigmask(&attributes, mask);
+    flags |= POSIX_SPAWN_SETSIGMASK;
   }
+  posix_spawnattr_setflags(&attributes, static_cast<std::int16_t>(flags));
   const int error =
       ::posix_spawnp(&process, argv[0], &actions, &attributes, argv.data(), envp.data());
   posix_spawnattr_destroy(&attributes);
@@ -130,7 +131,7 @@ void set_variable(std::vector<std::string>& variables, const std::string& name,
 Child::Child(EventLoop& loop, const std::vector<std::string>& words,
              const std::vector<std::string>& variables, ChildInput input)
     : death_{loop, {SIGCHLD}, [this](int) { look(); }} {
-  const int error = start_program(words, variables, input, NewSession::no, process_);
+  const int error = start_program(words, variables, input, NewSession::no, nullptr, process_);
   if (error != 0) end_ = not_started(words[0], error);
 }
 

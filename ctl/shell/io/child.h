@@ -1,6 +1,7 @@
 // A program that a command runs: `lock NAME -- CMD`, `watch KEY -- CMD`.
 #pragma once
 
+#include <csignal>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,11 +25,13 @@ struct ChildEnd {
 [[nodiscard]] ChildEnd not_started(const std::string& program, int error);
 
 // Starts words[0], looked up in PATH, with our outputs. `variables` are its environment. Sets
-// `process`, or returns an errno. A new session has no controlling terminal, and blocks no signal.
+// `process`, or returns an errno. A new session has no controlling terminal. The program blocks the
+// signals of `mask`, or those that we block if `mask` is null.
 enum class ChildInput : bool { empty, inherited };
 enum class NewSession : bool { no, yes };
 [[nodiscard]] int start_program(std::vector<std::string> words, std::vector<std::string> variables,
-                                ChildInput input, NewSession new_session, int& process);
+                                ChildInput input, NewSession new_session, const ::sigset_t* mask,
+                                int& process);
 
 // Returns a copy of the descriptor that programs inherit, or -1.
 [[nodiscard]] int inheritable_copy(int descriptor);

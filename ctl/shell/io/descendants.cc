@@ -1,5 +1,6 @@
 #include "ctl/shell/io/descendants.h"
 
+#include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <fcntl.h>
@@ -7,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <sstream>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <fmt/format.h>
@@ -37,15 +39,18 @@ std::string proc_link(const std::string& path) {
 
 }  // namespace
 
-std::vector<Descendant> descendants() {
-  if (proc_link("/proc/self") != std::to_string(::getpid())) return {};
+std::vector<Descendant> descendants(const std::vector<Descendant>& spared) {
+  ::siginfo_t child{};
+  const bool has_children = ::waitid(P_ALL, 0, &child, WEXITED | WNOHANG | WNOWAIT) == 0;
+  if (!has_children || proc_link("/proc/self") != std::to_string(::getpid())) return {};
   std::map<int, std::vector<Descendant>> children;
   std::error_code error;
   for (std::filesystem::directory_iterator entry{"/proc", error}, end; !error && entry != end;
        entry.increment(error)) {
     const int id = std::atoi(entry->path().filename().c_str());
     const auto process = id > 0 ? read_process(id) : std::nullopt;
-    if (process && process->session != ::getsid(0)) children[process->parent].push_back(*process);
+    if (!process || std::ranges::count(spared, id, &Descendant::id) > 0) continue;
+    children[process->parent].push_back(*process);
   }
   std::vector<Descendant> found = children[::getpid()];
   for (std::size_t i = 0; i < found.size(); ++i) {

@@ -15,9 +15,9 @@ struct Descendant {
   std::string name{};  // at most 15 bytes; empty for a zombie
 };
 
-// The children outside our own session, and all processes below them. Parents come first.
+// The children that are not in `spared`, and all processes below them. Parents come first.
 // Empty without the /proc of our PID namespace.
-[[nodiscard]] std::vector<Descendant> descendants();
+[[nodiscard]] std::vector<Descendant> descendants(const std::vector<Descendant>& spared = {});
 
 // True if the process has the same file as this one under this descriptor number.
 [[nodiscard]] bool shares_descriptor(int process, int descriptor);

@@ -23,7 +23,7 @@ struct Supervision {
   std::atomic<BootTime::rep> deadline{};
   // The supervisor writes the rest.
   std::atomic<SupervisedChild::Termination> termination{};
-  std::atomic<int> leader{};  // the program's process, process group and session
+  std::atomic<int> leader{};  // the program's process; in a new session also its group and session
   std::atomic<int> start_error{};
   std::atomic<int> wait_status{};
   std::atomic<int> stop_signal{};
@@ -36,16 +36,13 @@ namespace {
 // The supervisor notices within this time that its parent is gone, or that the machine has resumed.
 constexpr std::chrono::milliseconds kSupervisorTick{50};
 
-// Signals every process of the program once. A signal to its group also reaches a process that is
-// just being forked, and needs no /proc. But the ID of an empty group may have been reused.
-void signal_program(int leader, int signal) {
-  const auto processes = descendants();
-  if (processes.empty() || std::ranges::count(processes, leader, &Descendant::group) > 0) {
-    ::kill(-leader, signal);
-  }
-  for (const Descendant& process : processes) {
-    if (process.group != leader) ::kill(process.id, signal);
-  }
+// The target of kill(2) that needs no /proc: the program's group, unless our caller is in it too.
+int signal_target(int leader, NewSession new_session) {
+  return new_session == NewSession::yes ? -leader : leader;
+}
+
+std::vector<int> passed_on_signals(NewSession new_session) {
+  return new_session == NewSession::yes ? fatal_signals() : std::vector<int>{};
 }
 
 // "sleep" (PID 12), "gzip" (PID 14)
@@ -63,10 +60,9 @@ std::string name_processes() {
 }
 
 // Kills the processes that a killed supervisor has left to this one, and waits for them.
-void kill_orphans(int leader) {
-  if (leader > 0) ::kill(-leader, SIGKILL);
+void kill_orphans(const std::vector<Descendant>& spared) {
   for (bool has_reaped = true; has_reaped;) {
-    auto processes = descendants();
+    auto processes = descendants(spared);
     std::erase_if(processes, [](const Descendant& each) { return ::kill(each.id, SIGKILL) != 0; });
     has_reaped = false;
     for (const Descendant& process : processes) {
@@ -78,32 +74,62 @@ void kill_orphans(int leader) {
 // Runs in the forked process, with all signals blocked.
 class Supervisor {
  public:
-  Supervisor(Supervision& shared, int parent, std::chrono::nanoseconds grace)
-      : shared_{shared}, parent_{parent}, grace_{grace} {}
+  Supervisor(Supervision& shared, int parent, NewSession new_session,
+             std::chrono::nanoseconds grace)
+      : shared_{shared}, parent_{parent}, new_session_{new_session}, grace_{grace} {}
 
-  // Returns when the program's processes have ended, or only daemons are left.
+  // Returns when the program's processes have ended, or those that are left may keep running.
+  // `mask` has the signals that the parent blocks.
   void run(const std::vector<std::string>& words, const std::vector<std::string>& variables,
-           ChildInput input) {
-    ::setsid();  // out of reach of the terminal, and of signals to the parent's process group
+           ChildInput input, ::sigset_t mask) {
+    // setsid() puts us out of reach of the terminal, and of signals to the parent's process group.
+    // It must wait if the program is to inherit both.
+    if (new_session_ == NewSession::yes) {
+      ::setsid();
+      ::sigemptyset(&mask);
+    }
     ::prctl(PR_SET_NAME, "lock-supervisor");
     ::prctl(PR_SET_CHILD_SUBREAPER, 1);  // orphans stay our descendants
-    shared_.start_error = start(words, variables, input);
+    shared_.start_error = start(words, variables, input, mask);
     if (shared_.start_error != 0) return;
-    while (reap() && !shared_.has_left_daemons) wait(enforce_deadline());
+    if (new_session_ == NewSession::no) ::setsid();
+    while (reap() && !leftovers_may_stay()) wait(enforce_deadline());
   }
 
  private:
+  [[nodiscard]] bool leftovers_may_stay() const {
+    if (new_session_ == NewSession::yes) return shared_.has_left_daemons;
+    return has_exited_ && shared_.termination == SupervisedChild::Termination::none;
+  }
+
+  // Signals every process of the program once. A signal to its group also reaches a process that is
+  // just being forked. But the ID of an empty group, or of a reaped process, may have been reused.
+  void signal_program(int signal) const {
+    const auto processes = descendants();
+    const bool has_own_group = new_session_ == NewSession::yes;
+    const auto is_target = [&](const Descendant& each) {
+      return (has_own_group ? each.group : each.id) == leader_;
+    };
+    if (!has_exited_ || (has_own_group && processes.empty()) ||
+        std::ranges::any_of(processes, is_target)) {
+      ::kill(signal_target(leader_, new_session_), signal);
+    }
+    for (const Descendant& process : processes) {
+      if (!is_target(process)) ::kill(process.id, signal);
+    }
+  }
+
   // The program inherits the reading end of a pipe, and only the supervisor has the writing end. If
-  // the supervisor is killed, the kernel sends SIGKILL to the program's group (fcntl(2), F_SETSIG).
+  // the supervisor is killed, the kernel sends SIGKILL to the signal_target() (fcntl(2), F_SETSIG).
   int start(const std::vector<std::string>& words, const std::vector<std::string>& variables,
-            ChildInput input) {
+            ChildInput input, const ::sigset_t& mask) {
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0) return errno;
     inherited_ = inheritable_copy(ends[0]);
-    const int error = start_program(words, variables, input, NewSession::yes, leader_);
+    const int error = start_program(words, variables, input, new_session_, &mask, leader_);
     if (error != 0) return error;
     shared_.leader = leader_;
-    ::fcntl(inherited_, F_SETOWN, -leader_);
+    ::fcntl(inherited_, F_SETOWN, signal_target(leader_, new_session_));
     ::fcntl(inherited_, F_SETSIG, SIGKILL);
     ::fcntl(inherited_, F_SETFL, O_ASYNC);
     return 0;
@@ -149,12 +175,12 @@ class Supervisor {
       shared_.termination = has_exited_ ? Termination::leftovers : Termination::deadline;
       if (has_exited_)
         name_processes().copy(shared_.leftovers.data(), shared_.leftovers.size() - 1);
-      if (now < deadline) signal_program(leader_, SIGTERM);
+      if (now < deadline) signal_program(SIGTERM);
       if (::getppid() == parent_) ::kill(parent_, SIGCHLD);
     }
     limit_ = deadline;
     if (now < deadline) return deadline - now;
-    signal_program(leader_, SIGKILL);
+    signal_program(SIGKILL);
     return kSupervisorTick;
   }
 
@@ -176,8 +202,9 @@ class Supervisor {
 
   Supervision& shared_;
   const int parent_;
+  const NewSession new_session_;
   const std::chrono::nanoseconds grace_;
-  const std::vector<int> passed_on_ = fatal_signals();
+  const std::vector<int> passed_on_ = passed_on_signals(new_session_);
   int inherited_ = -1;
   int leader_ = 0;
   bool has_exited_ = false;
@@ -194,11 +221,14 @@ Supervision* map_supervision() {
 
 SupervisedChild::SupervisedChild(EventLoop& loop, const std::vector<std::string>& words,
                                  const std::vector<std::string>& variables, ChildInput input,
-                                 BootTime deadline, std::chrono::nanoseconds grace)
+                                 NewSession new_session, BootTime deadline,
+                                 std::chrono::nanoseconds grace)
     : program_{words[0]},
+      new_session_{new_session},
       shared_{map_supervision()},
       death_{loop, {SIGCHLD}, [this](int) { look(); }},
-      signals_{loop, fatal_signals(), [this](int signal) { signal_supervisor(signal); }} {
+      signals_{loop, passed_on_signals(new_session),
+               [this](int signal) { signal_supervisor(signal); }} {
   if (shared_ == nullptr) {
     end_ = not_started(program_, ENOMEM);
     return;
@@ -212,7 +242,7 @@ SupervisedChild::SupervisedChild(EventLoop& loop, const std::vector<std::string>
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
   supervisor_ = ::fork();
   if (supervisor_ == 0) {
-    Supervisor{*shared_, parent, grace}.run(words, variables, input);
+    Supervisor{*shared_, parent, new_session, grace}.run(words, variables, input, before);
     ::_exit(0);
   }
   if (supervisor_ < 0) end_ = not_started(program_, errno);
@@ -253,7 +283,8 @@ void SupervisedChild::look() {
   int status = 0;
   if (end_ || ::waitpid(supervisor_, &status, WNOHANG) != supervisor_) return;
   if (status != 0) {  // the supervisor was killed
-    kill_orphans(shared_->leader);
+    if (shared_->leader > 0) ::kill(signal_target(shared_->leader, new_session_), SIGKILL);
+    kill_orphans(inherited_children_);
     end_ = end_of(status);
   } else if (shared_->start_error != 0) {
     end_ = not_started(program_, shared_->start_error);

@@ -1,6 +1,6 @@
-// A program that must not outlive a deadline or this process: `lock --terminate NAME -- CMD`.
+// A program that must not outlive a deadline or this process: `lock NAME -- CMD`.
 //
-//   this process --forks--> supervisor --starts--> the program, as the leader of a new session
+//   this process --forks--> supervisor --starts--> the program
 //
 // The supervisor is a process of its own, so it acts even if this one is stopped, blocked or
 // killed. It signals all its descendants, because `timeout` and shells open further process groups,
@@ -9,6 +9,7 @@
 
 #include "ctl/shell/io/boot_clock.h"
 #include "ctl/shell/io/child.h"
+#include "ctl/shell/io/descendants.h"
 
 namespace quorate::ctl {
 
@@ -18,10 +19,14 @@ struct Supervision;
 class SupervisedChild {
  public:
   // Starts the program like Child. Its processes get SIGKILL at `deadline`, and SIGTERM `grace`
-  // earlier. The fatal_signals(), except SIGPIPE, are passed on to the program.
+  // earlier.
+  //
+  // In a new session, the program gets the fatal_signals() of this process, except SIGPIPE, and the
+  // processes that outlive it are terminated. Otherwise it shares our terminal and process group,
+  // and nothing is done to its processes before the deadline.
   SupervisedChild(EventLoop& loop, const std::vector<std::string>& words,
-                  const std::vector<std::string>& variables, ChildInput input, BootTime deadline,
-                  std::chrono::nanoseconds grace);
+                  const std::vector<std::string>& variables, ChildInput input,
+                  NewSession new_session, BootTime deadline, std::chrono::nanoseconds grace);
   ~SupervisedChild();
   SupervisedChild(const SupervisedChild&) = delete;
   SupervisedChild& operator=(const SupervisedChild&) = delete;
@@ -42,7 +47,7 @@ class SupervisedChild {
   [[nodiscard]] int stop_signal() const;
   // True if the program has exited by itself, and left only daemons. These keep running.
   [[nodiscard]] bool has_left_daemons() const;
-  // Set once the program and its other processes have ended.
+  // Set once the program has ended, and so have the processes that were to be terminated.
   [[nodiscard]] const std::optional<ChildEnd>& end() const { return end_; }
 
  private:
@@ -50,6 +55,9 @@ class SupervisedChild {
   void look();
 
   const std::string program_;
+  const NewSession new_session_;
+  // A shell that has run us with exec leaves us its children, such as the tee of `> >(tee log)`.
+  const std::vector<Descendant> inherited_children_ = descendants();
   Supervision* shared_;  // memory that the supervisor shares; null if there is none
   int supervisor_ = -1;
   std::optional<ChildEnd> end_;

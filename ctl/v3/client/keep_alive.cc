@@ -23,9 +23,11 @@ Error lease_not_found() {
 
 }  // namespace
 
-KeepAlive::KeepAlive(Client& client, std::int64_t lease, std::chrono::seconds ttl, Events events)
+KeepAlive::KeepAlive(Client& client, std::int64_t lease, std::chrono::seconds ttl, Events events,
+                     Renewals renewals)
     : client_{client},
       lease_{lease},
+      renewals_{renewals},
       ttl_{ttl},
       events_{std::move(events)},
       next_{client.loop()},
@@ -62,8 +64,8 @@ void KeepAlive::open_spare_later() {
   spare_.set(ttl_.count() > 0 ? ttl_ / 10 : kFirstResponse, [this] { open(); });
 }
 
-// An outage of a third of the TTL may begin just when a renewal is due. Then only 1/30 of the TTL
-// remains until `lock --terminate` sends SIGTERM, so an attempt is made twice as often.
+// An outage of half the TTL may begin just when a renewal is due. Then only a tenth of the TTL
+// remains until `lock` sends SIGTERM, and several attempts must fit into that time.
 void KeepAlive::reconnect_later() {
   reconnect_.set(std::max(ttl_ / 60, kReconnectPauseMin), [this] {
     client_.core().channel().reconnect_now();
@@ -93,7 +95,7 @@ void KeepAlive::on_message(Stream& stream, const std::string& bytes) {
   reconnect_.cancel();
   ttl_ = std::chrono::seconds{response->ttl()};
   expect_response_within(ttl_);
-  next_.set(sent + ttl_ / 3 - BootClock::now(), [this] {
+  next_.set(sent + ttl_ / static_cast<int>(renewals_) - BootClock::now(), [this] {
     ask(streams_.front());
     open_spare_later();
   });

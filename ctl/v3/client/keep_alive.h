@@ -11,8 +11,12 @@
 
 namespace quorate::ctl::v3 {
 
-// Renews the lease whenever a third of its TTL has passed. If a response is late, it also asks the
-// other endpoints, and reconnects without backoff. Thread: the client's loop.
+// The number of renewals in one TTL. An outage may begin just when a renewal is due, so more
+// renewals leave more of the TTL for the outage.
+enum class Renewals : std::uint8_t { usual = 3, frequent = 10 };
+
+// Renews the lease at regular intervals. If a response is late, it also asks the other endpoints,
+// and reconnects without backoff. Thread: the client's loop.
 class KeepAlive {
  public:
   // Called from the loop.
@@ -26,7 +30,8 @@ class KeepAlive {
   };
 
   // `client` must outlive this object. `ttl` is 0 if it is not known yet.
-  KeepAlive(Client& client, std::int64_t lease, std::chrono::seconds ttl, Events events);
+  KeepAlive(Client& client, std::int64_t lease, std::chrono::seconds ttl, Events events,
+            Renewals renewals = Renewals::usual);
 
  private:
   struct Stream {
@@ -44,6 +49,7 @@ class KeepAlive {
 
   Client& client_;
   const std::int64_t lease_;
+  const Renewals renewals_;
   std::chrono::nanoseconds ttl_;
   Events events_;
   Timer next_;

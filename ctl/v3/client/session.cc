@@ -14,7 +14,7 @@ constexpr std::chrono::milliseconds kRetriesPause{100};
 }  // namespace
 
 Result<std::unique_ptr<Session>> Session::begin(Client& client, std::int64_t ttl_seconds,
-                                                Deadline deadline) {
+                                                Deadline deadline, Renewals renewals) {
   pb::LeaseGrantRequest request;
   request.set_ttl(ttl_seconds > 0 ? ttl_seconds : kTtlSecondsDefault);
   const BootTime sent = BootClock::now();
@@ -22,10 +22,11 @@ Result<std::unique_ptr<Session>> Session::begin(Client& client, std::int64_t ttl
   auto granted = client.call(rpc::kLeaseGrant, request, deadline);
   while (retries.allow(granted)) granted = client.call(rpc::kLeaseGrant, request, deadline);
   if (!granted) return granted.error();
-  return std::unique_ptr<Session>{new Session{client, *granted, sent}};
+  return std::unique_ptr<Session>{new Session{client, *granted, sent, renewals}};
 }
 
-Session::Session(Client& client, const pb::LeaseGrantResponse& grant, BootTime sent)
+Session::Session(Client& client, const pb::LeaseGrantResponse& grant, BootTime sent,
+                 Renewals renewals)
     : loop_{client.loop()},
       lease_{grant.id()},
       ttl_{grant.ttl()},
@@ -42,7 +43,8 @@ Session::Session(Client& client, const pb::LeaseGrantResponse& grant, BootTime s
                        [this](const Error& error) {
                          // A refusal says more than the timeout that follows it.
                          if (!error_ || error != no_renewal_response()) error_ = error;
-                       }}} {}
+                       }},
+                  renewals} {}
 
 void Session::run_until(const std::function<bool()>& done) const {
   for (;;) {

@@ -16,7 +16,8 @@ class Session {
 
   // Grants a lease. A TTL of 0 or less means the default. `client` must outlive the session.
   static Result<std::unique_ptr<Session>> begin(Client& client, std::int64_t ttl_seconds,
-                                                Deadline deadline);
+                                                Deadline deadline,
+                                                Renewals renewals = Renewals::usual);
 
   [[nodiscard]] std::int64_t lease() const { return lease_; }
   [[nodiscard]] std::chrono::nanoseconds ttl() const { return ttl_; }  // as granted
@@ -32,7 +33,7 @@ class Session {
   void run_until(const std::function<bool()>& done) const;
 
  private:
-  Session(Client& client, const pb::LeaseGrantResponse& grant, BootTime sent);
+  Session(Client& client, const pb::LeaseGrantResponse& grant, BootTime sent, Renewals renewals);
 
   EventLoop& loop_;
   const std::int64_t lease_;

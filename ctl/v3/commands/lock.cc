@@ -24,29 +24,38 @@ acquired in ETCD_LOCK_REV. Without --stdin, the command's input is empty, and `l
 was given input. `</dev/null` avoids that warning. The command inherits file descriptors and
 ignored signals, such as the SIGHUP that nohup ignores.
 
-A holder that crashes or is disconnected loses the lock after --ttl seconds. Its command keeps
-running, unless --terminate is set.
+A holder that crashes or is disconnected loses the lock after --ttl seconds. Before that, `lock`
+terminates the command and all its descendants, unless --terminate=false is set.
 
 Exits with 75 if --no-wait or --wait gives up, and with 76 if the lock may have been lost while
 the command ran.
 
-Without --terminate:
+Unless --terminate=false is set:
+- A job survives an outage of up to half the TTL, which is 15 seconds by default. If packets are
+  dropped and the TTL is below 30 seconds, TCP's retransmission delays can halve that time.
+- A second process, lock-supervisor, terminates the command in time even if quoratectl is
+  suspended, and even under su, runuser or setsid. If quoratectl is killed, the supervisor sends
+  SIGTERM at once. If both are killed, only the command's first process dies, or with --terminate
+  its process group.
+- If the key is deleted or the lease revoked, SIGKILL follows SIGTERM within a second.
+
+By default, and with --terminate=false:
+- The command shares the terminal and the process group of `lock`.
 - If `lock` is the session leader, as under `ssh -t`, it forwards SIGHUP to the command.
 - `lock` warns of processes that outlive the command, unless they have closed their inherited
   file descriptors.
 
 With --terminate:
+- The command runs in a session of its own, so it cannot prompt on the terminal.
 - SIGINT, SIGTERM, SIGHUP, SIGQUIT and SIGALRM are forwarded to the command's process group, and
   SIGUSR1 and SIGUSR2 to the command. The command does not inherit an ignored SIGINT or SIGTERM.
-- A second process, lock-supervisor, terminates the command in time even if quoratectl is
-  suspended. If quoratectl is killed, the supervisor sends SIGTERM at once. If both are killed,
-  only the command's process group dies.
-- All descendants of the command are terminated, even under su, runuser or setsid. But if only
-  daemons outlive the command, they keep running. A daemon is a process that has started its own
-  session (setsid), or that runs in such a session and has closed its inherited file descriptors.
-- If the key is deleted or the lease revoked, SIGKILL follows SIGTERM within a second.
-- A job survives a network outage of up to a third of the TTL. If packets are dropped and the TTL
-  is below 60 seconds, TCP's retransmission delays can halve that time.)";
+- Processes that outlive the command are terminated. But if they are all daemons, they keep
+  running. A daemon is a process that has started its own session (setsid), or that runs in such
+  a session and has closed its inherited file descriptors.)";
+
+constexpr std::int64_t kLockTtlSeconds = 10;  // as in etcdctl
+// A command is terminated if the lease is not renewed, and must outlast a server's restart.
+constexpr std::int64_t kTerminatingTtlSeconds = 30;
 
 class Lock final : public ClientCommand {
  public:
@@ -55,10 +64,11 @@ class Lock final : public ClientCommand {
 
  private:
   Status set_wait(std::string_view text);
+  [[nodiscard]] Terminate termination() const;
   Outcome<> run_command(Context& context, Client& client, const Session& session, Place& place,
                         const std::vector<std::string>& args) const;
 
-  std::int64_t ttl_seconds_ = 10;
+  std::int64_t ttl_seconds_ = kLockTtlSeconds;
   FlagSet in_seconds_;  // parses the number as any other flag does
   std::optional<std::chrono::nanoseconds> wait_;
   bool does_not_wait_ = false;
@@ -83,8 +93,8 @@ Lock::Lock()
   add_flag(
       {.name = "ttl",
        .type = "seconds",
-       .help = "time until a crashed or disconnected holder loses the lock: 10, 90s or 1h",
-       .default_text = std::to_string(ttl_seconds_),
+       .help = "time until a crashed or disconnected holder loses the lock: 10, 90s or 1h "
+               "(default: 30 with a command, 10 without one or with --terminate=false)",
        .set =
            [this](std::string_view text) { return in_seconds_.find("ttl")->set(as_seconds(text)); },
        .text = [this] { return std::to_string(ttl_seconds_); }});
@@ -96,7 +106,13 @@ Lock::Lock()
   flags().add("no-wait", does_not_wait_, "give up at once if the lock is not free");
   flags().add("stdin", passes_input_, "pass standard input on to the command");
   flags().add("terminate", terminates_,
-              "terminate the command's processes before the lock can pass to another holder");
+              "also forward signals, and terminate processes that outlive the command; with "
+              "=false, the command keeps running even if the lock is lost");
+}
+
+Terminate Lock::termination() const {
+  if (terminates_) return Terminate::always;
+  return find_flag("--terminate")->was_given ? Terminate::never : Terminate::on_loss;
 }
 
 Status Lock::set_wait(std::string_view text) {
@@ -131,7 +147,7 @@ Outcome<> Lock::run_command(Context& context, Client& client, const Session& ses
   LockedCommand command{context, session, place, args[0],
                         passes_input_ ? ChildInput::inherited : ChildInput::empty};
   const std::vector<std::string> words{args.begin() + 1, args.end()};
-  return command.finish(terminates_ ? command.run_supervised(words) : command.run(words));
+  return command.finish(command.run(words, termination()));
 }
 
 Outcome<> Lock::run(Context& context, const std::vector<std::string>& args) {
@@ -153,7 +169,10 @@ Outcome<> Lock::run(Context& context, const std::vector<std::string>& args) {
   const Deadline until = wait_ ? Deadline{std::chrono::steady_clock::now() + *wait_} : std::nullopt;
   // A short wait must not cut off the calls that take a free lock.
   const auto call_deadline = [&] { return until ? std::max(until, context.deadline()) : until; };
-  const auto session = Session::begin(**client, ttl_seconds_, call_deadline());
+  const bool may_terminate = has_command && termination() != Terminate::never;
+  if (may_terminate && !find_flag("--ttl")->was_given) ttl_seconds_ = kTerminatingTtlSeconds;
+  const auto session = Session::begin(**client, ttl_seconds_, call_deadline(),
+                                      may_terminate ? Renewals::frequent : Renewals::usual);
   if (!session) return Failure{kExitError, error_text(session.error())};
   const StopSignals signals{context.loop()};
   Place place{**client, **session, args[0]};

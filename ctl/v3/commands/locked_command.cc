@@ -71,8 +71,17 @@ std::vector<std::string> LockedCommand::variables() const {
   return variables;
 }
 
+ChildEnd LockedCommand::run(const std::vector<std::string>& words, Terminate terminate) {
+  warn_of_dropped_input();
+  if (terminate == Terminate::always) return run_supervised(words, NewSession::yes);
+  return share_process_group([&] {
+    if (terminate == Terminate::never) return run_unsupervised(words);
+    return run_supervised(words, NewSession::no);
+  });
+}
+
 // As under flock, a signal to this process neither reaches the command nor frees the lock.
-ChildEnd LockedCommand::run(const std::vector<std::string>& words) {
+ChildEnd LockedCommand::share_process_group(FunctionRef<ChildEnd()> run_child) {
   Timer warning{context_.loop()};
   bool has_hung_up = false;
   const auto on_signal = [&](int signal) {
@@ -90,27 +99,32 @@ ChildEnd LockedCommand::run(const std::vector<std::string>& words) {
     });
   };
   const SignalWatch signals{context_.loop(), fatal_signals(), on_signal};
-  warn_of_dropped_input();
   LeftoverPipe leftovers;
+  ChildEnd end = run_child();
+  warning.cancel();
+  if (leftovers.stays_open(context_.loop())) warn_of_leftovers();
+  warn_of_dropped_input();
+  return end;
+}
+
+ChildEnd LockedCommand::run_unsupervised(const std::vector<std::string>& words) {
   const Child child{context_.loop(), words, variables(), input_};
   while (!child.end()) {
     session_.run_until([&] { return child.end() || state() != reported_; });
     if (!child.end()) report("the command keeps running");
   }
-  warning.cancel();
-  if (leftovers.stays_open(context_.loop())) warn_of_leftovers();
-  warn_of_dropped_input();
   return *child.end();
 }
 
-// In tenths of the TTL since the last acknowledged renewal was sent: the next one is sent at 3.3,
+// In tenths of the TTL since the last acknowledged renewal was sent: the next one is sent at 1,
 // SIGTERM at 7 and SIGKILL at 9. The last tenth covers the kill itself, and the clocks' drift.
-ChildEnd LockedCommand::run_supervised(const std::vector<std::string>& words) {
+ChildEnd LockedCommand::run_supervised(const std::vector<std::string>& words,
+                                       NewSession new_session) {
   using Termination = SupervisedChild::Termination;
   const auto tenth = session_.ttl() / 10;
   BootTime expiry = session_.expiry();
-  SupervisedChild child{context_.loop(), words, variables(), input_, expiry - tenth, 2 * tenth};
-  warn_of_dropped_input();
+  SupervisedChild child{context_.loop(), words,          variables(), input_,
+                        new_session,     expiry - tenth, 2 * tenth};
   while (!child.end()) {
     session_.run_until([&] {
       is_terminated_ = child.termination() == Termination::deadline;
@@ -123,7 +137,7 @@ ChildEnd LockedCommand::run_supervised(const std::vector<std::string>& words) {
         std::min(expiry - tenth, place_.is_gone() ? BootClock::now() + grace_left : expiry));
     if (!child.end() || is_terminated_) report("terminating the command");
   }
-  stop_signal_ = child.stop_signal();
+  if (child.stop_signal() != 0) stop_signal_ = child.stop_signal();
   has_terminated_leftovers_ = child.termination() == Termination::leftovers;
   warn_of_dropped_input();
   if (child.has_left_daemons()) warn_of_leftovers();
@@ -177,7 +191,13 @@ Outcome<> LockedCommand::finish(const ChildEnd& end) {
                                               end.error.empty() ? "exit status 0" : end.error)};
   };
   if (found == Found::no) return lost("was lost");
-  if (is_terminated_) return lost("was not renewed in time");
+  if (is_terminated_) {
+    Failure failure = lost("was not renewed in time");
+    failure.after =
+        "A longer --ttl lets a command outlast a longer outage. With --terminate=false, it keeps "
+        "running without the lock.\n";
+    return failure;
+  }
   if (found == Found::unknown && !was_certain) return lost("may have been lost");
   if (!end.error.empty()) return Failure{end.status, end.error};
   if (stop_signal_ != 0) {

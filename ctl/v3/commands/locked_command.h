@@ -1,6 +1,7 @@
 // The command of `lock NAME COMMAND`.
 #pragma once
 
+#include "common/function_ref.h"
 #include "ctl/shell/io/child.h"
 #include "ctl/v3/client/place.h"
 #include "ctl/v3/context.h"
@@ -11,14 +12,20 @@ namespace quorate::ctl::v3 {
 inline constexpr int kExitLockBusy = 75;  // EX_TEMPFAIL in sysexits.h
 inline constexpr int kExitLockLost = 76;
 
+// When `lock` terminates the processes of its command.
+enum class Terminate : std::uint8_t {
+  never,    // --terminate=false
+  on_loss,  // before the lock can pass to another holder
+  always,   // --terminate: also on a signal, and after the command has exited
+};
+
 // Runs a command while the lock is held, and reports at once if the lock may be lost.
 class LockedCommand {
  public:
   LockedCommand(Context& context, const Session& session, Place& place, const std::string& name,
                 ChildInput input);
 
-  ChildEnd run(const std::vector<std::string>& words);
-  ChildEnd run_supervised(const std::vector<std::string>& words);
+  ChildEnd run(const std::vector<std::string>& words, Terminate terminate);
   // Releases the lock, and returns the result of `lock`. If the command has exited with 0 after
   // a stop signal from us, this process ends by that signal, as flock does.
   Outcome<> finish(const ChildEnd& end);
@@ -31,6 +38,9 @@ class LockedCommand {
     return is_terminated_ || session_.may_have_expired() ? State::unknown : State::held;
   }
   [[nodiscard]] std::vector<std::string> variables() const;
+  ChildEnd share_process_group(FunctionRef<ChildEnd()> run_child);
+  ChildEnd run_unsupervised(const std::vector<std::string>& words);
+  ChildEnd run_supervised(const std::vector<std::string>& words, NewSession new_session);
   void report(std::string_view consequence);
   void warn_of_dropped_input();
   void warn_of_leftovers();

@@ -1,4 +1,4 @@
-"""Cron jobs contend for one lock with `lock --terminate`, and never overlap, whatever the faults.
+"""Cron jobs contend for one lock, and never overlap, whatever the faults.
 
     scripts/test tests/system/ctl/lock_contention_test.py [--jobs N] [--without-terminate]
 
@@ -30,7 +30,8 @@ class Contention(LockCase):
     def submit(self):
         network = Network(self.members)
         job = self.job(f"job{next(self.numbers)}", network.endpoints, "--ttl=3", "--wait=1h",
-                       *([] if self.options.without_terminate else ["--terminate"]),
+                       *(["--terminate=false"] if self.options.without_terminate
+                         else self.random.choice([[], ["--terminate"]])),
                        prelude=self.random.choice(["", IGNORES_SIGTERM]))
         job.network = network
         self.waiting.append(job)

@@ -7,6 +7,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import time
 from pathlib import Path
 
 from lock_case import BUSY, IGNORES_SIGTERM, LOST, Background, LockCase
@@ -20,7 +21,9 @@ from support.relay import Network
 from support.waiting import WAIT_SECONDS, paused, wait_for
 
 LONG, SHORT = "--ttl=600", "--ttl=6"
-MODES = ("", "--terminate")
+UNSUPERVISED = "--terminate=false"
+MODES = ("", "--terminate", UNSUPERVISED)
+SHARED_MODES = ("", UNSUPERVISED)  # the command is in the process group of `lock`
 
 
 class Locks(LockCase):
@@ -84,7 +87,7 @@ class Locks(LockCase):
     def check_losses(self):
         for take_away in (self.delete, self.revoke):
             kind = take_away.__name__
-            holder = self.job(f"holder-{kind}", *self.at, LONG).await_start()
+            holder = self.job(f"holder-{kind}", *self.at, LONG, UNSUPERVISED).await_start()
             waiter = self.job(f"waiter-{kind}", *self.at, LONG)
             first, second = self.await_queue(2)
             take_away(second)
@@ -95,11 +98,12 @@ class Locks(LockCase):
             holder.finish()
             holder.expect(LOST, "was lost; the command ended with exit status 0")
 
-            holder = self.job(f"stubborn-{kind}", *self.at, LONG, "--terminate",
-                              prelude=IGNORES_SIGTERM).await_start()
-            take_away(*self.queue())
-            holder.expect(LOST, "signal: killed")
-            self.assertFalse(self.is_any_job_running())
+            for flags in ([], ["--terminate"]):
+                holder = self.job(f"stubborn-{kind}{len(flags)}", *self.at, LONG, *flags,
+                                  prelude=IGNORES_SIGTERM).await_start()
+                take_away(*self.queue())
+                holder.expect(LOST, "signal: killed")
+                self.assertFalse(self.is_any_job_running())
 
             for words in (["lock", LONG, "jobs/nightly"], ["elect", "jobs/nightly", "me"]):
                 holder = Background(self, words[0], *self.at, *words)
@@ -165,7 +169,7 @@ class Locks(LockCase):
 
     def test_a_lock_that_outlasts_an_outage_is_not_lost(self):
         self.start()
-        holder = self.job("holder", *self.at, SHORT).await_start()
+        holder = self.job("holder", *self.at, SHORT, UNSUPERVISED).await_start()
         self.server.kill()
         holder.await_text("may be lost")
         # The restarted server gives the lease its TTL and two election timeouts.
@@ -208,6 +212,62 @@ class Locks(LockCase):
             before = renewals()
             wait_for("the lease is renewed", lambda: renewals() >= before + 3)
         self.assertEqual(holder.said(), "")
+
+    def test_only_a_command_that_can_be_terminated_gets_a_longer_ttl(self):
+        self.start()
+        show = shlex.join([self.quoratectl, *self.at]) + " lease timetolive ${ETCD_LOCK_KEY#L/}"
+        for flags, seconds in (([], 30), (["--terminate"], 30), ([UNSUPERVISED], 10),
+                               (["--ttl=45"], 45)):
+            self.assertIn(f"TTL({seconds}s)",
+                          self.ctl(*self.at, "lock", *flags, "L", "--", "sh", "-c", show))
+        Background(self, "bare", *self.at, "lock", "bare").await_text("bare/")
+        lease = self.queue("bare")[0].removeprefix("bare/")
+        self.assertIn("TTL(10s)", self.ctl(*self.at, "lease", "timetolive", lease))
+
+    def test_a_job_renews_before_a_third_of_its_ttl(self):
+        self.start()
+        began = time.monotonic()
+        self.job("holder", *self.at, "--ttl=90")
+        wait_for("the second renewal",
+                 lambda: self.server.metric("etcd_debugging_lease_renewed_total") >= 2)
+        self.assertLess(time.monotonic() - began, 30)
+
+    def test_a_job_ends_before_its_successor_starts(self):
+        self.start()
+        for fault in ("outage", "suspension", "kill"):
+            network = Network([self.server])
+            holder = self.job(fault, network.endpoints, SHORT, prelude=(
+                "setsid sh -c \"trap '' TERM; sleep 600\" &")).await_start()
+            waiter = self.job(f"after-{fault}", *self.at, LONG)
+            if fault == "outage":
+                network.pause()
+            elif fault == "suspension":
+                os.killpg(holder.process.pid, signal.SIGSTOP)  # as Ctrl-Z does
+            else:
+                holder.process.kill()
+            waiter.await_start().finish()
+            waiter.expect(0)
+            self.assertEqual(self.overlaps(), [])
+            network.resume()
+            holder.process.send_signal(signal.SIGCONT)
+            holder.expect(-signal.SIGKILL if fault == "kill" else LOST)
+
+    def test_a_killed_supervisor_takes_along_the_job_and_nothing_else(self):
+        self.start()
+        lock = shlex.join([self.quoratectl, *self.at, "lock", LONG, "L", "--", "sh", "-c",
+                           "exec 9>guard; flock 9; sleep 600 & kill -9 $PPID; wait"])
+        # `lock` inherits the reader of the pipe as its child, and that prints only after its exit.
+        self.assertEqual(self.cron(f"mkfifo out; ((cat out; echo alive) & exec {lock} >out) | cat"),
+                         "alive\n")
+        self.assertIn("signal: killed", self.stderr)
+        self.assertFalse(self.is_any_job_running())
+
+    def test_a_command_can_prompt_on_the_terminal(self):
+        self.start()
+        terminal = self.terminal(self.quoratectl, *self.at, "lock", LONG, "L", "--", "sh", "-c",
+                                 'read -r word </dev/tty; echo "got $word"')
+        terminal.type("yes\n")
+        self.assertIn("got yes", terminal.finish())
 
     def test_terminate_passes_on_the_status_and_ends_leftovers(self):
         self.start()
@@ -273,9 +333,9 @@ class Locks(LockCase):
                 ("$LOCK find /proc/self/fd/ -lname 'socket:*' -o -lname 'anon_inode:*'", MODES),
                 ("env --block-signal=CHLD $LOCK echo ran", MODES),
                 ("env --ignore-signal=CHLD $LOCK echo ran", MODES),
-                ("env --block-signal=USR1 $LOCK grep SigBlk /proc/self/status", [""]),
+                ("env --block-signal=USR1 $LOCK grep SigBlk /proc/self/status", SHARED_MODES),
                 ("trap '' HUP QUIT PIPE; $LOCK " + ignored % "HUP QUIT PIPE", MODES),
-                ("trap '' INT TERM; $LOCK " + ignored % "INT TERM", [""])):
+                ("trap '' INT TERM; $LOCK " + ignored % "INT TERM", SHARED_MODES)):
             expected = self.cron(line, None)
             for mode in modes:
                 self.assertEqual((self.cron(line, f"--stdin {mode}"), self.stderr), (expected, ""),

@@ -176,7 +176,7 @@ Outcome<> check_conditions(const Command& command, const std::vector<std::string
 }
 
 // After --, a flag is an argument: `put -- k -5 --context prod` would write to the default cluster.
-// Scripts for etcdctl may have its flags there, so those get only a warning.
+// Scripts for etcdctl may have its flags there, so those fail only as surplus words of a write.
 Outcome<> check_late_flags(const Command& command, const cli::ParsedWords& parsed,
                            std::ostream& err) {
   const std::vector<std::string>& args = parsed.positionals;
@@ -269,7 +269,9 @@ int run_program(const std::string& program, std::vector<std::string> words,
   if (const auto settled = settle_paths(command, parsed->positionals, invocation); !settled) {
     return report(settled.error(), err);
   }
-  warn_of_ignored_words(command, parsed->positionals, err);
+  if (const Status checked = check_surplus_words(command, parsed->positionals, err); !checked) {
+    return report(with_boolean_advice(bad_args(checked.error().message), command, words), err);
+  }
   warn_of_unread_backup(command, parsed->positionals, err);
   invocation.separator = parsed->separator;
   const auto done = command.run(invocation, parsed->positionals);

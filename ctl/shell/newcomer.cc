@@ -6,6 +6,8 @@
 #include <string_view>
 #include <unistd.h>
 
+#include <fmt/format.h>
+
 #include "common/cli/similar_flags.h"
 #include "common/text/go_text.h"
 #include "ctl/shell/io/terminal.h"
@@ -21,26 +23,34 @@ constexpr auto kShortenable = std::to_array<std::string_view>(
      "lock",      "make-mirror", "member",   "migrate",    "move-leader", "options", "put",
      "role",      "snapshot",    "txn",      "user",       "version",     "watch"});
 
+// What becomes of the arguments beyond a command's limit. etcdctl drops them all.
+enum class Surplus : bool { ignored, refused };
 struct ArgumentLimit {
   std::string_view commands;  // each between bars
   std::size_t count;
+  Surplus surplus;
   std::string_view advice;
 };
 constexpr std::string_view kQuoteAdvice = "Put a key or a value with spaces in quotes.";
+constexpr std::string_view kRangeAdvice = "It takes one key, or the range between two.";
+constexpr std::string_view kMembersAdvice = "--endpoints chooses the members.";
 constexpr auto kV3Limits = std::to_array<ArgumentLimit>({
-    {"|put|", 2, kQuoteAdvice},
-    {"|get|", 2, "It reads one key, or the range between two."},
-    {"|role grant-permission|", 4, "It takes one key, or the range between two."},
-    {"|role revoke-permission|", 3, "It takes one key, or the range between two."},
-    {"|defrag|endpoint health|endpoint status|endpoint hashkv|", 0,
-     "--endpoints chooses the members."},
-    {"|member list|lease list|downgrade cancel|check perf|check datascale|", 0,
-     "It takes no arguments."},
+    {"|put|", 2, Surplus::refused, kQuoteAdvice},
+    {"|role grant-permission|", 4, Surplus::refused, kRangeAdvice},
+    {"|role revoke-permission|", 3, Surplus::refused, kRangeAdvice},
+    {"|defrag|", 0, Surplus::refused, "Flags choose the members, or the data directory."},
+    {"|check perf|check datascale|", 0, Surplus::refused, "--load chooses the workload."},
+    {"|downgrade cancel|", 0, Surplus::refused, "It cancels the downgrade to any version."},
+    {"|get|", 2, Surplus::ignored, "It reads one key, or the range between two."},
+    {"|endpoint health|endpoint status|endpoint hashkv|", 0, Surplus::ignored, kMembersAdvice},
+    {"|member list|lease list|", 0, Surplus::ignored, "It takes no arguments."},
 });
 constexpr auto kV2Limits = std::to_array<ArgumentLimit>({
-    {"|set|mk|update|", 2, kQuoteAdvice},
-    {"|get|ls|rm|rmdir|mkdir|setdir|updatedir|watch|", 1, "It takes one key."},
-    {"|member add|member update|", 2, "Separate URLs with commas."},
+    {"|set|mk|update|", 2, Surplus::refused, kQuoteAdvice},
+    {"|rm|rmdir|mkdir|setdir|updatedir|", 1, Surplus::refused, "Run it once for each key."},
+    {"|member add|member update|", 2, Surplus::refused, "Separate URLs with commas."},
+    {"|backup|", 0, Surplus::refused, "Flags name the directories."},
+    {"|get|ls|watch|", 1, Surplus::ignored, "It takes one key."},
 });
 
 struct Synonym {
@@ -107,16 +117,25 @@ const ArgumentLimit* exceeded_limit(const cli::Command& command, std::size_t cou
 
 }  // namespace
 
-void warn_of_ignored_words(const cli::Command& command, const std::vector<std::string>& args,
+Status check_surplus_words(const cli::Command& command, const std::vector<std::string>& args,
                            std::ostream& err) {
   const ArgumentLimit* limit = exceeded_limit(command, args.size());
-  if (limit == nullptr || !is_terminal(STDERR_FILENO)) return;
+  if (limit == nullptr) return {};
+  if (limit->surplus == Surplus::refused) {  // the words may be parts of a secret, so none is shown
+    return Error{
+        Code::invalid_argument,
+        fmt::format("too many arguments: {} takes {}, and got {}. {}", name_below_root(command),
+                    limit->count == 0 ? "none" : std::to_string(limit->count), args.size(),
+                    limit->advice)};
+  }
+  if (!is_terminal(STDERR_FILENO)) return {};
   err << "Warning: " << name_below_root(command) << " ignores";
   for (std::size_t i = limit->count; i < args.size(); ++i) err << ' ' << go_quoted(args[i]);
   err << ". " << limit->advice << '\n' << std::flush;
+  return {};
 }
 
-bool ignores_words(const cli::Command& command, const std::vector<std::string>& args) {
+bool has_surplus_words(const cli::Command& command, const std::vector<std::string>& args) {
   return exceeded_limit(command, args.size()) != nullptr;
 }
 

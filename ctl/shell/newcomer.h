@@ -1,4 +1,4 @@
-// Advice for common mistakes on the command line. It changes no result and no exit status.
+// Finds common mistakes on the command line, and gives advice.
 #pragma once
 
 #include <iosfwd>
@@ -9,12 +9,14 @@
 
 namespace quorate::ctl {
 
-// etcdctl drops the surplus arguments of some commands. On a terminal, this warns of them.
-void warn_of_ignored_words(const cli::Command& command, const std::vector<std::string>& args,
+// etcdctl drops the surplus arguments of some commands. This refuses them if the command writes.
+// Otherwise it warns of them on a terminal.
+Status check_surplus_words(const cli::Command& command, const std::vector<std::string>& args,
                            std::ostream& err);
 
-// True if the command would drop some of `args`.
-[[nodiscard]] bool ignores_words(const cli::Command& command, const std::vector<std::string>& args);
+// True if the command has no use for some of `args`.
+[[nodiscard]] bool has_surplus_words(const cli::Command& command,
+                                     const std::vector<std::string>& args);
 
 // True if `word` is a command of v2, but not of v3.
 [[nodiscard]] bool is_only_in_v2(const std::string& word);

@@ -123,7 +123,7 @@ Result<std::vector<std::string>> split_words_strictly(std::string_view line) {
   return cut_into_words(line, Splitting::strict);
 }
 
-std::string warning_about_quotes(std::string_view line) {
+std::string flaw_of_quotes(std::string_view line) {
   const auto words = cut_into_words(line, Splitting::strict_about_quotes);
   return words ? "" : words.error().message;
 }

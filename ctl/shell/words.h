@@ -21,6 +21,6 @@ Result<std::vector<std::string>> split_words_strictly(std::string_view line);
 
 // The error that split_words_strictly() has for the quotes and backslashes of the line, or an empty
 // text. A word that begins with # is no reason.
-[[nodiscard]] std::string warning_about_quotes(std::string_view line);
+[[nodiscard]] std::string flaw_of_quotes(std::string_view line);
 
 }  // namespace quorate::ctl

@@ -93,9 +93,8 @@ bool names_current_revision(const cli::Words& args) {
   return std::ranges::count(args, "--rev=0") > 0 || !std::ranges::search(args, apart).empty();
 }
 
-// v2 takes an unknown flag after the key for an argument, and drops surplus arguments in silence.
-// A write would then lose its condition, or go to the default cluster. A read of a backup would
-// show the server's keys.
+// v2 takes an unknown flag after the key for an argument. A read drops it, and would show the
+// server's keys instead of a backup's. A write is refused anyway, and this names the cause.
 Outcome<> check_dropped_flags(const Line& line, std::ostream& err) {
   ParsedCommand& command = line.command;
   const cli::Words& args = command.options.words;
@@ -103,7 +102,7 @@ Outcome<> check_dropped_flags(const Line& line, std::ostream& err) {
   const bool has_flag_as_value =
       args.size() == 2 && (args[1].starts_with("--if-") || args[1].starts_with("--from-file=")) &&
       std::ranges::count(line.words, "--") == 0;
-  if (!ignores_words(command, args) && !has_flag_as_value) return {};
+  if (!has_surplus_words(command, args) && !has_flag_as_value) return {};
   for (const std::string& word : args) {
     const std::string flag = word.substr(0, word.find('='));  // never show a password
     const std::size_t dashes = flag.find_first_not_of('-');
@@ -161,7 +160,10 @@ Outcome<> run_line(const Line& line, const Options& global, Invocation& invocati
       options.replace(flag.name, settle_path(options.text(flag.name), invocation));
     }
     if (auto checked = check_dropped_flags(line, invocation.err); !checked) return checked;
-    warn_of_ignored_words(command, options.words, invocation.err);
+    if (const Status checked = check_surplus_words(command, options.words, invocation.err);
+        !checked) {
+      return marked_failure(kExitError, checked.error().message);
+    }
     return command.run({invocation, global, options, words});
   }
   if (options.words.empty()) return show_help(command, invocation);
@@ -201,7 +203,7 @@ Outcome<bool> selects_v2(const cli::Words& words, const cli::Command& v3_root, s
   ParsedCommand root{root_command("v2")};
   const auto [command, rest, parsed] = read_line(root, words);
   // v2 would drop words of v3's `get a --prefix`, and of `-v set k v`.
-  if (!parsed || ignores_words(command, parsed->positionals)) return false;
+  if (!parsed || has_surplus_words(command, parsed->positionals)) return false;
   const bool is_version = root.options.boolean("version") && parsed->positionals.empty();
   if (command.run == nullptr && !parsed->wants_help && !is_version) return false;
   Outcome<bool> otherwise = command.name() == "cluster-health";

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
+#include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/input_file.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/v3/client/key_range.h"
@@ -220,7 +221,8 @@ void DelFlags::declare(FlagSet& flags) {
   flags.add("prefix", prefix, "delete all keys that begin with <key>");
   flags.add("prev-kv", prev_kv, "also print the keys and values that were deleted");
   flags.add("from-key", from_key, "delete <key> and all keys that follow it in byte order");
-  flags.add("range", range, "delete a range at once, without the 2-second delay for cancelling");
+  flags.add("range", range,
+            "delete a range or all keys at once, without the 2-second delay for cancelling");
 }
 
 Outcome<pb::DeleteRangeRequest> DelFlags::request(const std::vector<std::string>& args,
@@ -230,11 +232,14 @@ Outcome<pb::DeleteRangeRequest> DelFlags::request(const std::vector<std::string>
   }
   if (prefix && from_key) return exclusive("prefix", "from-key");
   if (args.size() > 1 && (prefix || from_key)) return too_many_keys();
-  if (args.size() > 1 && !range) {
-    err << fmt::format(
-               "Warning: deleting all keys from {} up to {} in 2 seconds. Press Ctrl-C to keep "
-               "them. With --range, del does not wait.\n",
-               go_quoted(args[0]), go_quoted(args[1]))
+  // An unset shell variable makes the key empty. A script without a terminal is not delayed.
+  const bool is_everything = args[0].empty() && (prefix || from_key) && wants_notes(err);
+  if ((args.size() > 1 || is_everything) && !range) {
+    const std::string keys =
+        is_everything ? "of the store"
+                      : fmt::format("from {} up to {}", go_quoted(args[0]), go_quoted(args[1]));
+    err << "Warning: deleting all keys " << keys
+        << " in 2 seconds. Press Ctrl-C to keep them. With --range, del does not wait.\n"
         << std::flush;
     std::this_thread::sleep_for(kCancelDelay);
   }

@@ -163,10 +163,11 @@ Outcome<> Txn::read_part(Context& context, const char* prompt, End end,
 
 Outcome<> Txn::read(Context& context, pb::TxnRequest& request) {
   const auto operations = [&](auto* list) {
-    return [&context, list](const std::string& line) -> Outcome<> {
+    return [&context, &request, list](const std::string& line) -> Outcome<> {
       auto op = parse_operation(line, context.err());
       if (!op) return op.error();
-      context.err() << operation_warning(line);
+      const bool never_runs = list == request.mutable_failure() && request.compare().empty();
+      if (never_runs && !op->has_request_range()) return unreachable_request();
       *list->Add() = std::move(*op);
       return {};
     };
@@ -174,7 +175,6 @@ Outcome<> Txn::read(Context& context, pb::TxnRequest& request) {
   const auto compares = [&](const std::string& line) -> Outcome<> {
     auto compare = parse_compare(line);
     if (!compare) return compare.error();
-    context.err() << compare_warning(line);
     *request.add_compare() = std::move(*compare);
     return {};
   };

@@ -79,7 +79,7 @@ struct Terms {
   std::string op;
   std::string value;
   std::string flaw;  // why a part cannot be parsed
-  std::string rest;  // after the value; etcdctl drops it
+  std::string rest;  // after the value
 };
 
 void skip_blanks(std::string_view& text) {
@@ -135,6 +135,11 @@ Terms read_terms(std::string_view text) {
   return terms;
 }
 
+Failure text_after_comparison(const Terms& terms) {
+  return bad_input(shown_part(terms.rest) +
+                   " follows the comparison; give each comparison or comment its own line");
+}
+
 // Sets the union field that belongs to the target. Lease ids are in hexadecimal, as elsewhere.
 bool set_operand(pb::Compare& compare, const std::string& value) {
   if (compare.target() == pb::Compare::VALUE) {
@@ -181,6 +186,7 @@ Outcome<pb::Compare> parse_compare(const std::string& line) {
         fmt::format("malformed comparison: {} (unknown operator {})", line, terms.op),
         "unknown operator " + shown_part(terms.op) + "; choose =, !=, < or >");
   }
+  if (!terms.rest.empty() && !terms.rest.starts_with('#')) return text_after_comparison(terms);
   pb::Compare compare;
   compare.set_target(target->target);
   compare.set_result(op->result);
@@ -236,6 +242,12 @@ Outcome<std::vector<std::string>> read_flags(FlagSet& flags, const char* usage, 
   return bad_input("invalid txn request: " + line.text);
 }
 
+// etcdctl drops a third argument, and scripts use that for comments. Only a lone # begins one,
+// because the value of `put title bug #5` must not become "bug".
+bool has_third_argument(const std::vector<std::string>& args) {
+  return args.size() > 2 && args[2] != "#";
+}
+
 Outcome<pb::RequestOp> put_operation(const Line& line) {
   PutFlags put;
   // The rest of a piped input holds the next lines of the transaction, not a value.
@@ -244,8 +256,8 @@ Outcome<pb::RequestOp> put_operation(const Line& line) {
   put.declare(flags);
   const auto args = read_flags(flags, "put [options] <key> <value>", line);
   if (!args) return args.error();
-  // etcdctl drops the words after the first one of the value.
-  if (line.source == TxnSource::file && args->size() != (put.ignore_value ? 1 : 2)) {
+  const bool is_file = line.source == TxnSource::file;
+  if (is_file ? args->size() != (put.ignore_value ? 1 : 2) : has_third_argument(*args)) {
     return bad_input("put needs a key and one value; write a value with spaces in quotes");
   }
   const auto request = put.request(*args);
@@ -261,6 +273,9 @@ Outcome<pb::RequestOp> get_operation(const Line& line) {
   get.declare(flags);
   const auto args = read_flags(flags, "get [options] <key> [range_end]", line);
   if (!args) return args.error();
+  if (has_third_argument(*args)) {
+    return bad_input("get takes one key or two; give each request its own line");
+  }
   const auto request = get.request(*args);
   if (!request) return request.error();
   pb::RequestOp op;
@@ -278,6 +293,7 @@ Outcome<pb::RequestOp> del_operation(const Line& line) {
     return bad_input(
         "del has two keys; write a key with spaces in quotes, or add --range to delete a range");
   }
+  if (line.source == TxnSource::file) del.range = true;  // nobody would see a warning in time
   const auto request = del.request(*args, line.err);
   if (!request) return request.error();
   pb::RequestOp op;
@@ -291,6 +307,7 @@ Outcome<pb::RequestOp> read_operation(const std::string& text, std::ostream& err
   if (!words && source == TxnSource::file) return bad_input(words.error().message);
   if (!words)
     return syntax_error(words.error().message, split_words_strictly(text).error().message);
+  if (std::string flaw = flaw_of_quotes(text); !flaw.empty()) return bad_input(std::move(flaw));
   const std::string name = words->empty() ? "" : words->front();
   const auto operation = find_operation(name);
   if (!operation || words->size() < 2) {
@@ -339,19 +356,12 @@ Outcome<> add_txn_line(const std::string& line, int part, pb::TxnRequest& reques
     }
     if (!compare) return with_cause("malformed comparison: ", compare.error());
     const Terms terms = read_terms(std::string_view{line}.substr(line.find('(') + 1));
-    if (!terms.rest.empty()) {
-      return bad_input(shown_part(terms.rest) +
-                       " follows the comparison; give each comparison or comment its own line");
-    }
+    if (!terms.rest.empty()) return text_after_comparison(terms);
     *request.add_compare() = std::move(*compare);
     return {};
   }
   if (part > 2) return bad_input("a transaction has three parts, and each empty line ends one");
-  if (part == 2 && request.compare().empty()) {
-    return bad_input(
-        "this request would never run: it is in the third part, and no comparison can fail. "
-        "Each empty line ends a part");
-  }
+  if (part == 2 && request.compare().empty()) return unreachable_request();
   auto op = read_operation(line, err, TxnSource::file);
   if (!op && parse_compare(line))
     return bad_input("a comparison after an empty line: remove the empty lines before it");
@@ -362,35 +372,14 @@ Outcome<> add_txn_line(const std::string& line, int part, pb::TxnRequest& reques
 
 }  // namespace
 
+Failure unreachable_request() {
+  return bad_input(
+      "a request would never run: it is in the third part, and no comparison can fail. "
+      "Each empty line ends a part");
+}
+
 Outcome<pb::RequestOp> parse_operation(const std::string& text, std::ostream& err) {
   return read_operation(text, err, TxnSource::standard_input);
-}
-
-std::string compare_warning(const std::string& line) {
-  const Terms terms = read_terms(std::string_view{line}.substr(line.find('(') + 1));
-  if (terms.rest.empty() || terms.rest.starts_with('#')) return {};
-  return fmt::format("Warning: txn ignores {}: give each comparison its own line\n",
-                     shown_part(terms.rest));
-}
-
-std::string operation_warning(const std::string& line) {
-  const auto words = split_words(line);
-  if (!words || words->empty()) return {};
-  std::string warning = warning_about_quotes(line);
-  if (warning.empty() && find_operation(words->front()) == Operation::put) {
-    PutFlags put;
-    FlagSet flags;
-    put.declare(flags);
-    const auto parsed = flags.parse({words->begin() + 1, words->end()});
-    // The words after the value may be meant as a comment.
-    if (parsed && parsed->positionals.size() > 2 && !parsed->positionals[2].starts_with('#')) {
-      warning = "put takes one word as the value; write a value with spaces in quotes";
-    }
-  }
-  if (warning.empty()) return {};
-  std::string shown;
-  for (const std::string& word : *words) shown += ' ' + shown_part(word);
-  return fmt::format("Warning: txn reads the words{}: {}\n", shown, warning);
 }
 
 Outcome<pb::TxnRequest> parse_txn_file(std::string_view bytes, std::ostream& err) {

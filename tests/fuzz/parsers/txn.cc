@@ -19,13 +19,13 @@ void check_txn_file(const std::string& text, std::ostream& err) {
   ENSURE(request ? request->ByteSizeLong() > 0 : request.error().status == ctl::kExitBadInput);
 }
 
-void check_txn_line(const std::string& line, std::ostream& err) {
-  if (ctl::v3::parse_compare(line)) err << ctl::v3::compare_warning(line);
+void check_txn_line(const std::string& line, std::ostream&) {
+  (void)ctl::v3::parse_compare(line);
   // `del A B` warns and then waits for two seconds. This stream ends the call at the warning.
   std::ofstream closed;
   closed.exceptions(std::ios::badbit);
   try {
-    if (ctl::v3::parse_operation(line, closed)) err << ctl::v3::operation_warning(line);
+    (void)ctl::v3::parse_operation(line, closed);
   } catch (const std::ios::failure&) {
     ENSURE(closed.bad());
   }

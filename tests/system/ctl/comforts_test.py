@@ -8,7 +8,7 @@ from support.cases.member_case import main
 from support.cluster import leader_of
 from support.ctl import endpoints
 from support.ports import free_port
-from support.waiting import wait_for
+from support.waiting import paused, wait_for
 
 
 class OneMember(ClusterCase):
@@ -115,11 +115,11 @@ class OneMember(ClusterCase):
             self.ctl(self.at, *line.split(), status=128)
             self.assertIn("--context follows --", self.stderr)
         self.assertEqual(self.ctl(self.at, "get", "k"), "")
-        for line, flag in (("put -- k -5 --user=a:secret", "--user"),
-                           ("get -- -k --prefix", "--prefix"), ("put -- k -5 -w json", "-w"),
-                           ("--v2 set k v --username=a:secret", "--username"),
-                           ("--v2 set -- k -5 --ttl 5", "--ttl")):
-            self.ctl(self.at, *line.split())
+        for line, flag, status in (
+                ("put -- k -5 --user=a:secret", "--user", 128), ("put -- k -5 -w json", "-w", 128),
+                ("get -- -k --prefix", "--prefix", 0), ("--v2 set -- k -5 --ttl 5", "--ttl", 1),
+                ("--v2 set k v --username=a:secret", "--username", 1)):
+            self.ctl(self.at, *line.split(), status=status)
             self.assertRegex(self.stderr, f"Warning: .*{flag}")
             self.assertNotIn("secret", self.stderr)
         for line in ("put -- k --context", "get -- --prefix", "get -- -a -", "get -- -a --",
@@ -145,14 +145,48 @@ class OneMember(ClusterCase):
             self.assertEqual(self.stderr, "")
 
     def test_a_terminal_gets_a_warning_of_ignored_words(self):
-        for words, warning in (("put greeting hello big world", 'put ignores "big" "world".'),
-                               ("get a b c", 'get ignores "c".'),
+        for words, warning in (("get a b c", 'get ignores "c".'),
                                ("endpoint status m2", 'endpoint status ignores "m2".'),
-                               ("--v2 set /k hello world", 'set ignores "world".')):
+                               ("--v2 ls / /other", 'ls ignores "/other".')):
             self.assertIn(f"Warning: {warning}", self.on_terminal(self.at, *words.split()))
             self.ctl(self.at, *words.split())
             self.assertEqual(self.stderr, "")
         self.assertEqual(self.on_terminal(self.at, "put", "k", "hello world"), "OK\n")
+
+    def test_a_write_ignores_no_word(self):
+        for line in ("role add r", "role grant-permission r read a c", "--v2 set /k old",
+                     "--v2 mkdir /d"):
+            self.ctl(self.at, *line.split())
+
+        def state():
+            return [self.ctl(self.at, *line.split()) for line in (
+                "get k", "role get r", "--v2 ls --recursive --sort", "--v2 get /k")]
+
+        before = state()
+        for line in ("put k hello", "put k hello --ttl=1h", "put k hello --if-absent", "defrag",
+                     "role grant-permission r read x z", "role revoke-permission r a c",
+                     "downgrade cancel", "check perf", "check datascale",
+                     *("--v2 " + each for each in (
+                         "set /k hello", "update /k hello", "mk /new hello", "rm /k", "rmdir /d",
+                         "mkdir /new", "setdir /new", "updatedir /d",
+                         "backup --data-dir=a --backup-dir=b"))):
+            self.ctl(self.at, *line.split(), "secret", status=1 if "--v2" in line else 128)
+            self.assertIn("too many arguments", self.stderr, line)
+            self.assertNotIn("secret", self.stderr)
+        self.ctl(self.at, "role", "grant-permission", "r", "read", "", "z", status=128)
+        self.assertEqual(state(), before)
+
+    def test_a_terminal_is_warned_before_all_keys_are_deleted(self):
+        for flag in ("--prefix", "--from-key"):
+            self.server.put("k", "v")
+            with paused(self.server.process):  # so the warning precedes the request
+                terminal = self.terminal(self.quoratectl, self.at, "del", flag, "",
+                                         "--command-timeout=10m")
+                wait_for("del warns", lambda: "Ctrl-C" in terminal.text())
+            self.assertTrue(terminal.finish().endswith("\n1\n"))
+        for words in (["a"], ["", "--dry-run"], ["", "--range"], ["", "-w=json"]):
+            self.assertNotIn("Warning", self.on_terminal(self.at, "del", "--prefix", *words))
+        self.assertEqual((self.ctl(self.at, "del", "--prefix", ""), self.stderr), ("0\n", ""))
 
     def test_the_words_of_other_programs_get_a_suggestion(self):
         for typed, meant in (("rm k", "del"), ("delete k", "del"), ("backup f", "snapshot save"),

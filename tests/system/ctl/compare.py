@@ -63,7 +63,7 @@ from support.waiting import WAIT_SECONDS, wait_for, wait_for_listener
 
 STUCK = "stuck"  # the status of a command that takes longer than WAIT_SECONDS
 # Lines of stderr that are not compared.
-NOISE = (b"cannot reach ", b"everything before revision ", b"stty: ", b"Warning: txn ",
+NOISE = (b"cannot reach ", b"everything before revision ", b"stty: ",
          b"Cause: ", b"Warning: waiting for the key ")
 
 

@@ -11,9 +11,13 @@ void PermissionRangeFlags::declare(FlagSet& flags, const std::string& verb) {
 
 Outcome<PermissionRange> PermissionRangeFlags::range(const std::vector<std::string>& keys) const {
   const Failure exclusive = bad_args("give --prefix or --from-key, not both");
-  // A permission cannot name the key "". As in etcdctl, an end key after "" is ignored.
+  // A permission cannot name the key "".
   if (keys[0].empty()) {
     if (prefix && from_key) return exclusive;
+    if (keys.size() > 1 && !keys[1].empty()) {  // etcdctl drops it
+      return bad_args(
+          "an end key cannot follow an empty key; name the first key, or omit the end key");
+    }
     const bool is_open = prefix || from_key;
     return PermissionRange{std::string(1, '\0'), is_open ? kOpenRangeEnd : ""};
   }

@@ -122,25 +122,22 @@ class DelAndTxnTest(StoreCase):
                                         b"it's": b"don't"})
         self.ctl("del", "5", "j", "--range")
 
-    def test_a_script_is_warned_of_suspicious_lines_and_learns_the_cause_of_an_error(self):
-        def errors(text, status=0):
-            done = subprocess.run(self.command("txn"), input=text + "\n\n\n", text=True,
-                                  capture_output=True, check=False, timeout=WAIT_SECONDS)
-            self.assertEqual(done.returncode, status, done.stderr)
-            return done.stderr
-
-        for text, warning in (('\nput name="my app"', r'"name=\"my" "app\"": only straight quotes'),
-                              ('\nput #a "open', "a quote is not closed"),
-                              ("\nput k two words --prev-kv", "put takes one word"),
-                              ('mod("a") = "5" && mod("b") = "6"', 'ignores "&& mod')):
-            self.assertIn(warning, errors(text))
-        self.assertEqual(errors('mod("a") = "0" # new\n\nput a #fff\nput b c # why\n'
-                                'put d "e f" --lease 0\nput it\'s {"a":1}'), "")
-        self.assertIn("a space on each side", errors('mod("k")>"0"', status=3))
-        # The lines are still read as etcdctl reads them.
-        self.clear()
-        errors('mod("x") = "0" && more\n\nput x #000\nput y "open')
-        self.assertEqual(self.pairs(), {b"x": b"#000", b"y": b"open"})
+    def test_a_transaction_on_standard_input_drops_nothing(self):
+        for text, cause in (('\nput name="my app"', "only straight quotes"),
+                            ('\nput a "open', "a quote is not closed"),
+                            ('\ndel "a b', "a quote is not closed"),
+                            ("\nput k two words --prev-kv", "a key and one value"),
+                            ("\nput k bug #5", "a key and one value"),
+                            ("\nget a && put b c", "its own line"),
+                            ('mod("a") = "0" && mod("b") = "6"\n\nput k v', "&&.* follows"),
+                            ("\nput a 1\n\nput b 2", "never run"),
+                            ('mod("k")>"0"', "a space on each side")):
+            self.assertRegex(self.refused(3, "txn", stdin=text.encode() + b"\n\n\n"), cause)
+        self.assertEqual(self.pairs(), {})
+        self.ctl("txn", stdin=b'mod("a") = "0" #new\n\nput a #fff\nput b c # why\n'
+                              b'put d "e f" --lease 0\nput it\'s {"a":1}\nget a z\n\n\n')
+        self.assertEqual(self.pairs(),
+                         {b"a": b"#fff", b"b": b"c", b"d": b"e f", b"it's": b'{"a":1}'})
 
 
 class TerminalTest(StoreCase):

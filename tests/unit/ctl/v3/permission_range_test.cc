@@ -18,7 +18,6 @@ constexpr PermissionRangeFlags kBoth{true, true};
 TEST_CASE("a permission is for a key, a range, a prefix or all from a key on") {
   CHECK(kNone.range({"k"})->end.empty());
   CHECK(kNone.range({"a", "c"})->end == "c");
-  CHECK(kNone.range({"a", "c", "d"})->end == "c");
   CHECK(kPrefix.range({"p/"})->end == "p0");
   CHECK(kFromKey.range({"q"})->end == kZero);
   CHECK(kFromKey.range({"q"})->key == "q");
@@ -27,7 +26,7 @@ TEST_CASE("a permission is for a key, a range, a prefix or all from a key on") {
 TEST_CASE("the empty key is the first one") {
   CHECK(kNone.range({""})->key == kZero);
   CHECK(kNone.range({""})->end.empty());
-  CHECK(kNone.range({"", "x"})->end.empty());
+  CHECK(kNone.range({"", "x"}).error().status == 128);
   CHECK(kPrefix.range({""})->end == kZero);
   CHECK(kFromKey.range({""})->end == kZero);
 }

@@ -116,7 +116,7 @@ TEST_CASE("a comparison has a target, a key, an operator and an operand") {
   CHECK(compare.mod_revision() == 7);
   CHECK(parse_compare("c(\"k\") < \"-1\"").value().create_revision() == -1);
   CHECK(parse_compare("ver(`k`) != `2`").value().version() == 2);
-  CHECK(parse_compare("val(\"k\") = \"two words\" ignored").value().value() == "two words");
+  CHECK(parse_compare("val(\"k\") = \"two words\" # why").value().value() == "two words");
   CHECK(parse_compare("lease(\"k\") = \"7af9\"").value().lease() == 0x7af9);
 }
 

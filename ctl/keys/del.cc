@@ -13,6 +13,7 @@
 #include "ctl/keys/page_output.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/text/text.h"
+#include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client/kube_objects.h"
 #include "ctl/v3/client/range_reader.h"
 #include "ctl/v3/client/write_leases.h"
@@ -31,6 +32,23 @@ struct Deletion {
 
 // What the key of a request is.
 enum class Selector : bool { range, pattern };
+
+// A walk omits the keys that the user may not read, and any of them could match the pattern.
+Status check_all_readable(browse::Store& store, const std::string& pattern) {
+  if (!has_wildcard(pattern) && !pattern.ends_with('/')) return {};  // Matches checks a single key
+  const std::string prefix = Pattern{pattern}.prefix();
+  pb::RangeRequest probe;
+  probe.set_key(browse::first_key(prefix));
+  probe.set_range_end(v3::prefix_end(prefix));
+  probe.set_count_only(true);
+  const auto response = store.range(probe);
+  if (response) return {};
+  if (response.error().code != Code::permission_denied) return response.error();
+  return Error{Code::permission_denied,
+               fmt::format("{}. To find every match, del must read all keys that begin with {}. "
+                           "Begin the pattern with a prefix that you may read",
+                           response.error().message, go_quoted(prefix))};
+}
 
 // Prints the keys that a request would delete, as they are read.
 class DeletionPreview {
@@ -93,6 +111,9 @@ Outcome<std::int64_t> DeletionPreview::print_range(v3::Client& client) {
 
 Outcome<std::int64_t> DeletionPreview::print_matches(v3::Client& client) {
   browse::Store store{client, context_.flags().command_timeout};
+  if (const Status readable = check_all_readable(store, request_.key()); !readable) {
+    return Failure{kExitError, readable.error().message};
+  }
   Matches matches{context_, store, request_.key(), 0};
   pb::RangeRequest each;
   each.set_keys_only(!request_.prev_kv());
@@ -214,6 +235,7 @@ Status MatchDeletion::add_steps(const std::vector<browse::Entry>& entries) {
 }
 
 Status MatchDeletion::make_plan() {
+  if (Status readable = check_all_readable(store_, each_.key()); !readable) return readable;
   std::vector<browse::Entry> entries;
   for (;;) {
     auto entry = matches_.next();
@@ -277,7 +299,8 @@ class Del final : public v3::ClientCommand {
                  "Deletes the key, or the keys from <key> up to but not "
                  "including [range_end]. Prints the number\n"
                  "of deleted keys. With --pattern, more than 128 keys are deleted in several "
-                 "transactions, and so\nare Kubernetes objects.\n"
+                 "transactions, and so\nare Kubernetes objects. A pattern needs read permission "
+                 "for the prefix before its first wildcard.\n"
                  "On a terminal, deleting several keys also prints an `undo` command that restores "
                  "them.\n\n"
                  "If a condition (--if-...) does not hold, deletes nothing and exits with 9.",

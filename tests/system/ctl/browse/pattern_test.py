@@ -167,15 +167,18 @@ class PartialRights(PatternCase):
         self.put_all(["app/a", "app/z"])
         ann = self.limited_user(readwrite="app/a", write="app/")
         commands = (["ls", "app/"], ["tree", "app/"], ["du", "app/"], ["get", "--pattern", "app/*"],
-                    ["get", "--pattern", "app/*", "--count-only"],
-                    ["del", "--pattern", "app/*", "--dry-run", "-w=json"],
-                    ["del", "--pattern", "app/*"])
+                    ["get", "--pattern", "app/*", "--count-only"])
+        deletions = (["del", "--pattern", "app/*", "--dry-run", "-w=json"],
+                     ["del", "--pattern", "app/", "--dry-run"], ["del", "--pattern", "app/*"])
         status, text = (0, "may not read all keys") if self.options.server else (1, "denied")
         for words in commands:
             self.assertIn(text, self.run_ctl(*words, ann, status=status).stderr)
+        for words in deletions:
+            self.assertIn("a prefix that you may read", self.refusal(*words, ann))
+        self.assertEqual(self.lines("del", "--pattern", "app/a*", ann), ["1"])
         for ends in (["app/", "app/a"], ["app/b", "app0"]):
             self.run_ctl("role", "grant-permission", "some", "read", *ends, "--user=root:pw")
-        for words in commands:
+        for words in (*commands, *deletions):
             self.lines(*words, ann)
 
 

@@ -17,15 +17,16 @@ namespace pb = etcdserverpb;
 
 // A key that has a lease keeps it, so that a second import does not prolong the key's life.
 bool BatchWriter::is_equal(const mvccpb::KeyValue& stored, const Entry& entry) const {
-  if (options_.ttls_read_at && entry.ttl_seconds > 0) return false;
+  if (entry.is_deletion || (options_.ttls_read_at && entry.ttl_seconds > 0)) return false;
   return stored.value() == entry.value && (stored.lease() != 0) == (entry.ttl_seconds > 0);
 }
 
 Error BatchWriter::batch_failure(std::span<const Entry> batch, const Error& error) const {
   const Entry& first = batch.front();
   const std::string more = batch.size() == 1 ? "" : fmt::format(" and {} more", batch.size() - 1);
-  const std::string text = fmt::format("cannot {} {}{}: {}", options_.verb, quoted_name(first.key),
-                                       more, v3::error_text(error));
+  const std::string text =
+      fmt::format("cannot {} {}{}: {}", first.is_deletion ? "delete" : options_.verb,
+                  quoted_name(first.key), more, v3::error_text(error));
   return first.line == 0 ? Error{error.code, text} : bad_line(first.line, text);
 }
 
@@ -165,8 +166,13 @@ Result<std::vector<BatchWriter::Put>> BatchWriter::compare(std::span<const Entry
 }
 
 void BatchWriter::count(const Put& put) {
-  ++(put.is_new ? counts_.created : counts_.changed);
   if (put.is_object) ++counts_.objects;
+  if (put.entry->is_deletion) {
+    ++counts_.deleted;
+    counts_.growth.add_deletion(put.entry->key.size());
+    return;
+  }
+  ++(put.is_new ? counts_.created : counts_.changed);
   counts_.growth.add_put(entry_bytes(*put.entry));
 }
 
@@ -179,6 +185,10 @@ Result<pb::TxnRequest> BatchWriter::request_for(std::span<const Put> puts,
   pb::TxnRequest request;
   for (const Put& each : puts) {
     const Entry& entry = *each.entry;
+    if (entry.is_deletion) {
+      request.add_success()->mutable_request_delete_range()->set_key(entry.key);
+      continue;
+    }
     pb::PutRequest& put = *request.add_success()->mutable_request_put();
     put.set_key(entry.key);
     put.set_value(entry.value);
@@ -248,7 +258,7 @@ Status BatchWriter::put_objects(std::span<const std::vector<Put>> txns) {
 }
 
 Status BatchWriter::send(const pb::TxnRequest& puts) {
-  if (puts.success_size() > 1) {
+  if (puts.success_size() > 1 || !puts.success(0).has_request_put()) {
     const auto response = txn(puts);
     return response ? Status{} : Status{response.error()};
   }

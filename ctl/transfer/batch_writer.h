@@ -22,15 +22,16 @@ struct ImportCounts {
   std::uint64_t created = 0;
   std::uint64_t changed = 0;
   std::uint64_t unchanged = 0;
-  std::uint64_t objects = 0;  // of Kubernetes, among the created and the changed keys
-  v3::Growth growth;          // by the created and the changed keys
+  std::uint64_t deleted = 0;  // not part of the total
+  std::uint64_t objects = 0;  // of Kubernetes, among the created, changed and deleted keys
+  v3::Growth growth;          // by the same keys
 
   [[nodiscard]] std::uint64_t total() const { return created + changed + unchanged; }
 };
 
 // The entries to write. No key occurs twice.
 struct EntrySource {
-  std::uint64_t count = 0;
+  std::uint64_t count = 0;                           // without the deletions
   std::function<Status(const TakeEntry&)> for_each;  // may be called several times
 };
 

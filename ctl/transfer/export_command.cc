@@ -19,6 +19,7 @@
 #include "ctl/transfer/commands.h"
 #include "ctl/transfer/entry_writer.h"
 #include "ctl/transfer/export_file.h"
+#include "ctl/transfer/failure_mark.h"
 #include "ctl/transfer/old_file.h"
 #include "ctl/transfer/read/entry.h"
 #include "ctl/v3/client/key_range.h"
@@ -260,6 +261,8 @@ constexpr const char* kExportDescription =
 output. The file appears only when it is complete. A name that ends with .gz or .zst
 compresses it. `import` reads it.
 
+If the export fails, standard output or a named pipe ends with a line that `import` rejects.
+
 Text stays readable; other bytes are in base64. A key with a lease gets a ttl: the seconds left.
 
 In .properties and .env files:
@@ -306,6 +309,8 @@ class Export final : public v3::ClientCommand {
   Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override;
 
  private:
+  Outcome<> export_to(v3::Context& context, const std::vector<std::string>& args,
+                      const std::string& path);
   Outcome<browse::Sources> open(v3::Context& context);
 
   browse::SourceFlags source_;
@@ -336,11 +341,23 @@ Outcome<browse::Sources> Export::open(v3::Context& context) {
 }
 
 Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args) {
+  const std::string path = args.size() > 1 ? settle_path(args[1], context.invocation()) : "-";
+  // A person needs no mark. Under `ssh -t`, the error itself lands in the output, and only a format
+  // of settings could accept that.
+  const bool is_seen = PartFile::is_standard_output(path) && is_terminal(STDOUT_FILENO);
+  if (is_seen && format_.empty()) return export_to(context, args, path);
+  const FailureMark mark{path};
+  auto done = export_to(context, args, path);
+  if (!done) mark.write();
+  return done;
+}
+
+Outcome<> Export::export_to(v3::Context& context, const std::vector<std::string>& args,
+                            const std::string& path) {
   if (args.size() > 2) return bad_args("export takes a prefix and the name of a file");
   if (plan_.revision < 0) return bad_args("--rev must not be negative");
   if (const std::string wrong = time_.mistake(); !wrong.empty()) return bad_args(wrong);
   if (!args.empty()) plan_.prefix = args[0];
-  const std::string path = args.size() > 1 ? settle_path(args[1], context.invocation()) : "-";
   if (path.empty()) return bad_args("the name of the file is empty");
   if (compression_from_name(path) == Compression::other) {
     return bad_args("export compresses only files that end with .gz or .zst. For " + path +

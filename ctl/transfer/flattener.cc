@@ -1,5 +1,7 @@
 #include "ctl/transfer/flattener.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 namespace quorate::ctl::transfer {
@@ -17,6 +19,14 @@ Error no_map(std::uint64_t line) {
 
 Status Flattener::begin_list(std::uint64_t line) {
   return levels_.empty() ? Status{no_map(line)} : open(line, 0);
+}
+
+Status Flattener::end_list() {
+  const auto is_list = [](const Level& level) { return level.next_index.has_value(); };
+  if (std::ranges::count_if(levels_, is_list) == 1) {
+    outer_lists_[folder_] = levels_.back().next_index.value_or(0);
+  }
+  return close();
 }
 
 Status Flattener::open(std::uint64_t line, std::optional<std::uint64_t> first_index) {

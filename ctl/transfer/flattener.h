@@ -17,12 +17,15 @@
 
 namespace quorate::ctl::transfer {
 
+// The number of items of each list, by its folder, such as "db/hosts/".
+using ListSizes = std::map<std::string, std::uint64_t>;
+
 class Flattener final : public Events {
  public:
   explicit Flattener(TakeEntry take) : take_{std::move(take)} {}
 
   Status begin_list(std::uint64_t line) override;
-  Status end_list() override { return close(); }
+  Status end_list() override;
   Status begin_object(std::uint64_t line) override { return open(line, std::nullopt); }
   Status end_object() override { return close(); }
   Status text(std::string text, std::uint64_t line) override;
@@ -32,6 +35,8 @@ class Flattener final : public Events {
   // A list replaces the whole list of an earlier document, as in Spring and Helm.
   [[nodiscard]] bool has_later_lists() const { return !later_lists_.empty(); }
   [[nodiscard]] bool is_in_replaced_list(std::string_view key, std::uint64_t document) const;
+  // The lists that are not within another list.
+  [[nodiscard]] const ListSizes& outer_lists() const { return outer_lists_; }
 
  private:
   struct Level {
@@ -56,6 +61,7 @@ class Flattener final : public Events {
   std::uint64_t name_line_ = 0;
   std::uint64_t document_ = 0;
   std::map<std::string, std::uint64_t, std::less<>> later_lists_;  // the last document, by folder
+  ListSizes outer_lists_;
 };
 
 }  // namespace quorate::ctl::transfer

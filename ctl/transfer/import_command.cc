@@ -16,6 +16,7 @@
 #include "ctl/transfer/flattener.h"
 #include "ctl/transfer/format.h"
 #include "ctl/transfer/read/readers.h"
+#include "ctl/transfer/stale_items.h"
 #include "ctl/v3/client/kube_objects.h"
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/context.h"
@@ -72,6 +73,7 @@ class FileCheck {
   Outcome<std::vector<std::string>> run();
   [[nodiscard]] std::uint64_t skipped() const { return skipped_; }
   [[nodiscard]] const v3::Growth& growth() const { return growth_; }  // if all keys are written
+  [[nodiscard]] const ListSizes& lists() const { return flattener_.outer_lists(); }
 
  private:
   Status read();
@@ -217,9 +219,12 @@ constexpr const char* kImportDescription =
 Also reads the output of `consul kv export` and of `get -w json`, and files compressed with
 gzip or zstd. Without a file, or with the name -, reads standard input.
 
-The whole file is checked before anything is written, and no key is deleted. A key is skipped if
-its value is unchanged, and it would neither gain nor lose a lease. So you can repeat an import.
-A key with a TTL is attached to a new lease. Keys with equal TTLs may share a lease.
+The whole file is checked before anything is written. A key is skipped if its value is
+unchanged, and it would neither gain nor lose a lease. So you can repeat an import. A key with a
+TTL is attached to a new lease. Keys with equal TTLs may share a lease.
+
+With --flatten, a list replaces the stored list: the keys at and below the consecutive indexes
+from 0 are deleted, unless the file sets them. No other key is ever deleted.
 
 These are errors: duplicate or empty keys, unknown fields, null in a record, nested values without
 --flatten, mixed record formats, and values larger than the server's --max-request-bytes. Up to
@@ -324,11 +329,22 @@ Outcome<> Import::import_file(v3::Context& context, v3::Client& client, InputFil
   const auto warnings = check->run();
   const std::uint64_t skipped = check->skipped();
   const v3::Growth growth = check->growth();
+  const ListSizes lists = check->lists();
   check.reset();  // clears its progress line
   if (!warnings) return warnings.error();
   for (const std::string& warning : *warnings) context.err() << "Warning: " << warning << ".\n";
-  const EntrySource entries{spool.count(),
-                            [&](const TakeEntry& take) { return spool.for_each(take); }};
+  const auto stale =
+      find_stale_items(client, context.flags().command_timeout, options_.prefix, lists, spool);
+  if (!stale) return Failure{kExitError, stale.error().text, kNothingWritten};
+  // The deletions come last, so that an interruption loses no item that has only moved.
+  const auto for_each = [&](const TakeEntry& take) {
+    Status taken = spool.for_each(take);
+    for (auto key = stale->begin(); taken && key != stale->end(); ++key) {
+      taken = take({.key = *key, .value = {}, .is_deletion = true});
+    }
+    return taken;
+  };
+  const EntrySource entries{spool.count(), for_each};
   Status done = writer.check_space(entries, growth, context.err());
   if (done) done = writer.write(entries, "importing", context.err());
   if (!done) {
@@ -342,7 +358,7 @@ Outcome<> Import::import_file(v3::Context& context, v3::Client& client, InputFil
   }
   const ImportCounts& counts = writer.counts();
   report(context, counts, skipped);
-  if (is_dry_run_ && counts.objects > 0 && counts.created + counts.changed > 1) {
+  if (is_dry_run_ && counts.objects > 0 && counts.created + counts.changed + counts.deleted > 1) {
     context.out().flush();
     v3::note_separate_revisions("import", context.err());
   }
@@ -353,13 +369,16 @@ void Import::report(v3::Context& context, const ImportCounts& counts, std::uint6
   if (context.printer().format() == v3::OutputFormat::json) {
     json::Object out;
     out.add("keys", counts.total()).add("created", counts.created).add("changed", counts.changed);
-    out.add("unchanged", counts.unchanged).add_unless_empty("skipped", skipped);
+    out.add("unchanged", counts.unchanged).add_unless_empty("deleted", counts.deleted);
+    out.add_unless_empty("skipped", skipped);
     context.out() << out.add("dry_run", is_dry_run_).line();
     return;
   }
   context.out() << fmt::format(
-      "{} {}: {} created, {} changed, {} unchanged{}\n", is_dry_run_ ? "would import" : "imported",
-      key_count_text(counts.total()), counts.created, counts.changed, counts.unchanged,
+      "{} {}: {} created, {} changed, {} unchanged{}{}\n",
+      is_dry_run_ ? "would import" : "imported", key_count_text(counts.total()), counts.created,
+      counts.changed, counts.unchanged,
+      counts.deleted == 0 ? "" : fmt::format(", {} deleted", counts.deleted),
       skipped == 0 ? "" : fmt::format("; {} more skipped for a lease", skipped));
 }
 

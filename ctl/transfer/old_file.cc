@@ -69,6 +69,7 @@ OldFile inspect_old_file(const std::string& path) {
   std::string bytes(kInspectedBytes, '\0');
   std::ifstream{path, std::ios::binary}.read(bytes.data(), std::ssize(bytes));
   if (bytes.find_first_not_of('\0') == std::string::npos) return {};  // a crash can leave zeros
+  if (bytes.starts_with(kFailureMark)) return {};                     // of `export >FILE`
   TextSource source{*file, [](std::size_t) { return Result<bool>{false}; }};
   const std::string start{source.peek(kInspectedBytes)};
   OldFile old{Content::settings,

@@ -24,6 +24,7 @@ struct Entry {
   bool has_variable = false;      // the value has a ${NAME} that other programs would expand
   bool has_shell_syntax = false;  // such as a blank or a semicolon outside quotes
   std::uint64_t document = 0;     // `---` begins a new one in YAML, and `#---` in .properties
+  bool is_deletion = false;       // the key is to be deleted; see stale_items.h
 };
 
 // Receives entries one by one. An error stops the caller.

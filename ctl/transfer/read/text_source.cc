@@ -141,6 +141,10 @@ void TextSource::put(char32_t code) {
   end_lines(code == '\n' ? 1 : waiting_returns_);
   // Files that were joined have a mark at the start of each part.
   if (code == '\n' || (code == kByteOrderMark && is_line_empty_)) return;
+  if (code == static_cast<char32_t>(kFailureMark.front())) {
+    fail("the input is incomplete: a failed export has ended it with the character U+0018");
+    return;
+  }
   // JSON and YAML forbid these characters, and their parsers take some for the end of the text.
   if (code < ' ' && code != '\t') {
     fail(

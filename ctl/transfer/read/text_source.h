@@ -15,6 +15,11 @@
 
 namespace quorate::ctl::transfer {
 
+// The last line of a failed export. TextSource rejects a control character at any place. Other
+// readers stop too: a shell at the unclosed quote, and Java's Properties at the incomplete escape.
+inline constexpr std::string_view kFailureMark =
+    "\x18 \"the export failed, so this output is incomplete \\u\n";
+
 class TextSource final : public std::streambuf {
  public:
   // Says whether a request can hold a value of this size.

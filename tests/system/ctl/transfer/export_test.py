@@ -292,11 +292,36 @@ class ExportTest(StoreCase):
         self.assertNotEqual(done.returncode, 0)
         self.assertIn(b"export '' all.json", done.stderr)
 
-    def test_the_import_of_a_failed_json_export_fails(self):
-        export = self.run_ctl("export", "--format=json", "--rev=999999")
-        self.assertEqual(export.returncode, 1)
-        self.assertIn("no JSON value",
-                      self.refused(3, "import", "--format=json", stdin=export.stdout))
+    def check_incomplete(self, output, *words):
+        self.assertIn("a failed export", self.refused(3, "import", *words, stdin=output))
+
+    def test_no_import_accepts_an_export_that_has_failed_midway(self):
+        self.store({b"K%03d" % i: b"v" * 4000 for i in range(200)})
+        for form in (*PARSERS, "properties", "env"):
+            for cause in ("compaction", signal.SIGTERM):
+                with self.subTest(form=form, cause=cause):
+                    export = self.start("export", "--format", form)
+                    first = self.read_line(export)  # the first page is larger than the pipe
+                    if cause == "compaction":
+                        self.ask("kv/compaction", revision=self.store({b"x": b""}))
+                    else:
+                        export.send_signal(cause)
+                    output = first + export.communicate(timeout=WAIT_SECONDS)[0]
+                    self.assertEqual(export.returncode, 1 if cause == "compaction" else -cause)
+                    self.check_incomplete(output, "--format", form)
+
+    def test_no_import_accepts_an_export_that_has_failed_at_once(self):
+        for flag in ("--rev=999999", "--format=xml"):
+            self.check_incomplete(self.run_ctl("export", flag).stdout)
+        os.mkfifo(self.path("pipe"))
+        export = self.start("export", "", "pipe", "--rev=999999")
+        output = self.read("pipe")
+        self.check_incomplete(output)
+        self.assertEqual(export.wait(WAIT_SECONDS), 1)
+        self.ctl("export", "", self.write("redirected.json", output))
+
+    def test_only_a_json_file_must_not_be_empty(self):
+        self.assertIn("no JSON value", self.refused(3, "import", "--format=json"))
         self.assertIn("0 keys", self.ctl("import", "--format=json", stdin=b"{}"))
         self.assertIn("0 keys", self.ctl("import", "--format=ndjson", self.write("f.json", "")))
 
@@ -430,7 +455,8 @@ class ExportTest(StoreCase):
         self.ctl("import", self.write("f.yaml", "{c: d}"))
         self.assertEqual(self.pairs(), {b"a": b"b", b"c": b"d"})
         self.assertIn("2 unchanged", self.ctl("import", self.write("g.yaml", self.ctl("export"))))
-        self.assertIn("choose ndjson, json or yaml", self.refused(4, "export", "--format=xml"))
+        self.assertIn("choose ndjson, json or yaml",
+                      self.refused(4, "export", "", "f", "--format=xml"))
         self.assertIn("cannot read none: no such file", self.refused(1, "import", "none"))
 
     def test_a_bad_line_is_named_before_anything_is_written(self):
@@ -544,8 +570,11 @@ class AuthTest(StoreCase):
         # The prompt for the password stays out of the data.
         done = self.run_ctl("--user=u", "export", "app/", stdin=b"p\n")
         self.assertEqual(done.stdout, b'{"key":"app/a","value":"1"}\n{"key":"app/b","value":"2"}\n')
-        self.assertIn("permission denied", self.refused(1, "--user=u:p", "export"))
+        self.assertIn("permission denied", self.refused(1, "--user=u:p", "export", "", "g"))
         self.assertIn("1 created, 0 changed, 2 unchanged", self.ctl("--user=root:r", "import", "f"))
+        # A list that the user cannot read may have further items.
+        self.assertRegex(self.refused(1, "--user=u:p", "import", "--flatten", stdin=b"list: []"),
+                         'cannot read the list "list/": .*permission denied')
         watch = self.start("--user=u:p", "watch", "app/", "--prefix", "--rev=1", "--resume=p")
         self.assertEqual(self.read_line(watch), b"PUT\n")
         # The user may read the first key of this range, but not the others.

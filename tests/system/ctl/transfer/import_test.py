@@ -309,6 +309,33 @@ class ImportTest(StoreCase):
                             ("<<: " + "[" * 500, "nested more than")):
             self.assertIn(words, self.refused(3, "import", "--flatten", stdin=text.encode()))
 
+    def flatten(self, text, *words):
+        return self.ctl("import", "--flatten", "--prefix=app/", *words, stdin=text.encode())
+
+    def test_a_list_replaces_the_stored_list(self):
+        for old, new in ((list("abc"), list("bc")), (list(range(300)), []),
+                         ([{"a": 1, "b": 2}, {"a": 3}], [{"a": 3}]), ([[1, 2], [3]], [[1], 4]),
+                         (["a", "b"], [{"a": 1}]), (["a", {}, "c"], ["a", "b"])):
+            with self.subTest(old=old, new=new):
+                self.clear()
+                self.flatten(json.dumps({"db": {"hosts": old}}))
+                self.flatten(json.dumps({"db": {"hosts": new}}))
+                self.assertEqual(self.pairs(), flattened({"app": {"db": {"hosts": new}}}))
+
+    def test_a_list_deletes_only_its_items_and_counts_them(self):
+        others = dict.fromkeys((b"app/users", b"app/users/1001", b"app/users/01", b"app/users/1a",
+                                b"app/users/4/name", b"app/users/count", b"app/users0/0",
+                                b"app/groups/1", b"app/map/0", b"users/0"), b"")
+        before = self.store({**others, b"app/users/0": b"a", b"app/users/1": b"b",
+                             b"app/users/2/name": b"c"})
+        text = "users: [b]\ngroups: []\nmap: {}\n"
+        self.assertEqual(json.loads(self.flatten(text, "--dry-run", "-w=json"))["deleted"], 2)
+        self.assertEqual(self.flatten(text),
+                         "imported 1 key: 0 created, 1 changed, 0 unchanged, 2 deleted\n")
+        self.assertEqual(self.flatten(text), "imported 1 key: 0 created, 0 changed, 1 unchanged\n")
+        self.assertEqual((self.pairs(), self.revision()),
+                         ({**others, b"app/users/0": b"b"}, before + 1))
+
     def test_endless_input_is_refused(self):
         # Each file holds a value of 1 GB.
         filler = gzip.compress(b"x" * 10_000_000) * 100

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "server/replica/propose/dialect.h"
-#include "server/v2/guests.h"
 
 namespace quorate::v2 {
 
@@ -25,24 +24,17 @@ void BodyCall::on_end() {
   serve(std::move(body_));
 }
 
+void BodyCall::on_abandoned() {
+  is_abandoned_ = true;
+  withdraw_proposal();
+}
+
 void BodyCall::on_cancelled() {
   if (AuditedExchange* const line = audit()) line->client_left();
   withdraw_proposal();
 }
 
 void BodyCall::propose(v2store::Command command, replica::V2Done done) {
-  const bool is_read = command.operation == v2store::Operation::get;
-  auto mark = is_read ? std::nullopt : change_of_mark(context_);
-  if (!mark) return propose_now(std::move(command), std::move(done));
-  propose_now(std::move(*mark),
-              [this, self = net::ResponderPtr{this}, command = std::move(command),
-               done = std::move(done)](const Result<replica::V2Outcome>& marked) mutable {
-                if (!marked) return done(marked.error());
-                propose_now(std::move(command), std::move(done));
-              });
-}
-
-void BodyCall::propose_now(v2store::Command command, replica::V2Done done) {
   if (!exchange_->is_open()) return;
   const net::ResponderPtr self{this};
   const Status allowed = replica::may_propose_v2(context_.replica.state());

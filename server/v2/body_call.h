@@ -17,7 +17,7 @@ class BodyCall : public net::Responder {
  public:
   void on_body(std::string_view bytes) final;
   void on_end() final;
-  void on_abandoned() final { withdraw_proposal(); }
+  void on_abandoned() final;
   void on_cancelled() override;
 
  protected:
@@ -37,13 +37,14 @@ class BodyCall : public net::Responder {
   // Call right after proposing in another way: that proposal then ends with the client too.
   void own_last_proposal();
 
+  // The client has probably gone: see net::Responder::on_abandoned().
+  [[nodiscard]] bool is_abandoned() const { return is_abandoned_; }
   [[nodiscard]] Context& context() const { return context_; }
   [[nodiscard]] net::Exchange& exchange() const { return *exchange_; }
   // Null without an audit log.
   [[nodiscard]] AuditedExchange* audit() const { return AuditedExchange::of(context_, *exchange_); }
 
  private:
-  void propose_now(v2store::Command command, replica::V2Done done);
   void withdraw_proposal();
 
   Context& context_;
@@ -52,6 +53,7 @@ class BodyCall : public net::Responder {
   Body body_;
   net::Charge input_{net::Use::input};
   RequestId proposal_;  // the latest
+  bool is_abandoned_ = false;
 };
 
 }  // namespace quorate::v2

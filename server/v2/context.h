@@ -24,7 +24,7 @@ struct Context {
   const Clock& clock;
   const peer::Traffic& traffic;
   bool has_certificate_users = false;  // --client-cert-auth: certificates name users
-  bool is_asked_for = false;           // --enable-v2 was given: guests may begin to use v2
+  bool is_asked_for = false;           // --enable-v2 was given: guests are always served
   Clock::Wall started{};               // when this process began to serve
   std::chrono::nanoseconds response_timeout = std::chrono::hours{1};  // see net::Limits
   audit::AuditLog* audit = nullptr;                                   // null without --audit-log

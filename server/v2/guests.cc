@@ -31,25 +31,15 @@ class GuestHandler final : public BodyCall {
 }  // namespace
 
 bool serves_guests(const Context& context) {
-  return !context.has_v3_authentication() || context.is_asked_for ||
-         v2store::is_used_by_guests(context.v2_store());
+  return !context.has_v3_authentication() || context.is_asked_for;
 }
 
 bool may_lag(const Context& context) {
   return context.replica.state().members().size() > 1;
 }
 
-bool would_open_to_guests(const Context& context) {
-  return !context.is_asked_for && !v2store::is_used_by_guests(context.v2_store());
-}
-
-std::optional<v2store::Command> change_of_mark(const Context& context) {
-  if (v2store::is_marked_closed(context.v2_store())) {
-    if (!context.has_v3_authentication()) return v2store::remove_closed_mark();
-  } else if (!serves_guests(context)) {
-    return v2store::mark_closed();
-  }
-  return {};
+bool may_have_missed_closing(const Context& context) {
+  return !context.is_asked_for && !context.has_v3_authentication() && may_lag(context);
 }
 
 void require_login_if_closed(Context& context, const Credentials& credentials,
@@ -79,8 +69,8 @@ void warn_of_guests(Context& context, const Log& log) {
                                  : "enable v2 authentication";
   log.warn(
       "v3 authentication does not cover the v2 API (/v2), which serves clients without credentials",
-      {{"reason", context.is_asked_for ? "--enable-v2 is given" : "clients already use the v2 API"},
-       {"advice", std::string{advice} + ", or start the server with --enable-v2=false"}});
+      {{"reason", "--enable-v2 is given"},
+       {"advice", std::string{advice} + ", or start the server without --enable-v2"}});
 }
 
 }  // namespace quorate::v2

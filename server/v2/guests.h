@@ -1,9 +1,8 @@
-// Guests are clients without a login. While authentication of v3 is on, v2 serves
-// them only if they used it before, or if --enable-v2 was given. A member refuses them before it
-// proposes anything, so the flag never changes what a log entry does.
+// Guests are clients without a login. While v3 authentication is on, v2 serves them only if
+// --enable-v2 was given. A member refuses them before it proposes anything, so the flag never
+// changes what a log entry does.
 #pragma once
 
-#include <optional>
 #include <string_view>
 
 #include "common/callback.h"
@@ -21,14 +20,11 @@ inline constexpr std::string_view kClosedToGuests =
 [[nodiscard]] bool serves_guests(const Context& context);
 
 // A follower may not have applied `auth enable` or a new password yet, although root has had the
-// response. A guest's first key would then open v2 for good, and the old password could set
-// another. So that key, and changes of users and members, wait for a read index.
+// response. A v2 entry names no user, so applying it checks nothing. A guest could then still write
+// a key, and the old password could set another. So such changes wait for a read index.
 [[nodiscard]] bool may_lag(const Context& context);
-[[nodiscard]] bool would_open_to_guests(const Context& context);  // if a key were written
-
-// The command that must precede a change, so that the change neither opens v2 to guests nor
-// leaves it closed to clients that use it. Usually there is none.
-[[nodiscard]] std::optional<v2store::Command> change_of_mark(const Context& context);
+// True if guests are served only because this member knows of no v3 authentication, and it may lag.
+[[nodiscard]] bool may_have_missed_closing(const Context& context);
 
 // Calls `serve` if guests are served or the client has any login. Otherwise responds with 401.
 void require_login_if_closed(Context& context, const Credentials& credentials,

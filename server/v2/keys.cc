@@ -7,6 +7,7 @@
 
 #include "common/json/writer.h"
 #include "server/http/text_handler.h"
+#include "server/replica/base/errors.h"
 #include "server/v2/body_call.h"
 #include "server/v2/form.h"
 #include "server/v2/guests.h"
@@ -85,12 +86,21 @@ class KeyCall final : public BodyCall {
     if (!request) return respond(context(), exchange(), request.error());
     request_ = *std::move(request);
     if (request_.way == Way::watch) describe("watch");
-    const bool must_catch_up = !reads() && !context().has_v3_authentication() &&
-                               may_lag(context()) && would_open_to_guests(context());
-    if (!must_catch_up) return check_login();
-    context().replica.reads().confirm([self = Ptr{this}](const Status& confirmed) {
-      confirmed ? self->check_login() : self->fail(confirmed.error().message);
-    });
+    if (!needs_read_index()) return check_login();
+    context().replica.reads().confirm(
+        [self = Ptr{this}](const Status& confirmed) { self->caught_up(confirmed); });
+  }
+
+  [[nodiscard]] bool needs_read_index() const {
+    return request_.way == Way::propose && may_have_missed_closing(context());
+  }
+
+  void caught_up(const Status& confirmed) {
+    if (!exchange().is_open()) return;
+    if (!confirmed) return fail(confirmed.error().message);
+    // Like a proposal that waits for a leader, a write is dropped once its client has gone.
+    if (!reads() && is_abandoned()) return fail(replica::withdrawn().message);
+    check_login();
   }
 
   [[nodiscard]] bool reads() const { return method_ == "GET" || method_ == "HEAD"; }

@@ -6,8 +6,6 @@
 namespace quorate::v2store {
 namespace {
 
-constexpr const char* kClosedMark = "/2/closed";
-
 // The tree alone is not enough: a client whose only key is a lock has no key at times.
 bool has_event_of_key(const History& history) {
   for (EventIndex index = history.next(); index > history.begin();) {
@@ -24,22 +22,8 @@ bool has_authentication(const Store& store) {
   return node != nullptr && node->value.view() == "true";
 }
 
-bool is_marked_closed(const Store& store) {
-  return store.tree().find(kClosedMark) != nullptr;
-}
-
-bool is_used_by_guests(const Store& store) {
-  if (is_marked_closed(store)) return false;
-  const Directory* keys = as_directory(*store.tree().find(kKeys));
-  return !keys->children.empty() || has_authentication(store) || has_event_of_key(store.history());
-}
-
-Command mark_closed() {
-  return {.operation = Operation::set, .key = kClosedMark, .value = SharedBytes{"true"}};
-}
-
-Command remove_closed_mark() {
-  return {.operation = Operation::remove, .key = kClosedMark};
+bool is_used(const Store& store) {
+  return store.has_keys() || has_authentication(store) || has_event_of_key(store.history());
 }
 
 }  // namespace quorate::v2store

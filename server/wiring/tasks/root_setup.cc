@@ -82,10 +82,7 @@ void RootSetup::stop() {
 RootSetup::Step RootSetup::next_step() const {
   const auth::Store& store = replica_.access().store();
   const bool is_marked = has_role(store, kMarkerRole);
-  if (store.is_enabled()) {
-    if (!is_marked) return Step::none;
-    return must_close_v2() ? Step::close_v2 : Step::unmark;
-  }
+  if (store.is_enabled()) return is_marked ? Step::unmark : Step::none;
   if (!is_marked) return may_begin() ? Step::mark : Step::none;
   const auth::User* const root = store.find_user(auth::kRoot);
   if (root == nullptr) return Step::add_user;
@@ -97,16 +94,7 @@ bool RootSetup::may_begin() const {
   if (has_users(replica_.access().store())) return false;
   if (has_file_) return true;
   return replica_.store().revision() == Revision{1} &&
-         !v2store::is_used_by_guests(replica_.state().v2_store());
-}
-
-// With --enable-v2, or with v2's own authentication, the operator has decided what guests may do.
-bool RootSetup::must_close_v2() const {
-  const auto& http = runtime_.config.http;
-  const v2store::Store& store = replica_.state().v2_store();
-  if ((http.enable_v2 && http.is_v2_flag_given) || v2store::has_authentication(store)) return false;
-  return v2store::is_used_by_guests(store) && !lacks_space_for_v2_ &&
-         replica::may_propose_v2(replica_.state()).has_value();
+         !v2store::is_used(replica_.state().v2_store());
 }
 
 void RootSetup::advance() {
@@ -127,8 +115,6 @@ void RootSetup::advance() {
     }
     case Step::enable:
       return propose(step, etcdserverpb::AuthEnableRequest{});
-    case Step::close_v2:
-      return close_v2();
     case Step::unmark:
       return propose(step, with_name<etcdserverpb::AuthRoleDeleteRequest>(kMarkerRole));
   }
@@ -153,17 +139,6 @@ void RootSetup::add_user() {
     }
     propose(Step::add_user, std::move(request));
   });
-}
-
-// Only a client can free space, so a full store must serve. v2 then stays open, with its warning.
-void RootSetup::close_v2() {
-  replica_.proposer().propose(v2store::mark_closed(),
-                              [this](const Result<replica::V2Outcome>& marked) {
-                                if (marked) return after_proposal(Step::close_v2, nullptr);
-                                const Error error = marked.error();
-                                lacks_space_for_v2_ = error.code == Code::resource_exhausted;
-                                after_proposal(Step::close_v2, &error);
-                              });
 }
 
 template <class Request>
@@ -207,10 +182,6 @@ void RootSetup::record(Step step) {
     case Step::enable:
       runtime_.log.info("enabled authentication");
       return write("auth_enable", "", "");
-    case Step::close_v2:
-      runtime_.log.warn("closed the v2 API to clients without credentials, which have used it",
-                        {{"advice", "Give them root's credentials, or add --enable-v2."}});
-      return write("v2_close", "", "");
     case Step::unmark:
       return write("role_delete", "", kMarkerRole);
   }

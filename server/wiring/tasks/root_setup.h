@@ -3,14 +3,11 @@
 //
 // The steps are ordinary entries, which every release and etcd can apply:
 //
-//   add the marker, add root, add the role root, grant it, enable, close v2, delete the marker
+//   add the marker, add root, add the role root, grant it, enable, delete the marker
 //
 // Each member with the flag proposes the step that its applied state calls for. If several propose
 // one step, the first entry counts. Once authentication is on, late entries are refused, because
 // they name no user.
-//
-// v2 needs its step only if guests have used it (server/v2store/auth/guests.h). The step follows
-// "enable", because until then any v2 write would undo it.
 //
 // The marker is a role without permissions. It tells a crash between two steps from a store whose
 // operator has added users, or has turned authentication off. Such a store stays as it is.
@@ -50,23 +47,12 @@ class RootSetup {
   void stop();
 
  private:
-  enum class Step : std::uint8_t {
-    none,
-    mark,
-    add_user,
-    add_role,
-    grant,
-    enable,
-    close_v2,
-    unmark
-  };
+  enum class Step : std::uint8_t { none, mark, add_user, add_role, grant, enable, unmark };
 
   [[nodiscard]] Step next_step() const;
   [[nodiscard]] bool may_begin() const;
-  [[nodiscard]] bool must_close_v2() const;
   void advance();
   void add_user();
-  void close_v2();
   template <class Request>
   void propose(Step step, Request request);
   void after_proposal(Step step, const Error* error);
@@ -82,7 +68,6 @@ class RootSetup {
   const bool has_file_;          // otherwise the password is that of the variable
   std::function<void()> serve_;  // from start() until the end
   Clock::Steady started_{};
-  bool lacks_space_for_v2_ = false;
   Timer timer_;
 };
 

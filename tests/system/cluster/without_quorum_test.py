@@ -108,7 +108,7 @@ def abandon_writes(member, client):
     )]  # fmt: skip
     connections = [send(member.port, "POST", "/v3/kv/put", put),
                    send(member.port, "PUT", "/v2/keys/late?value=1")]
-    pending_is(len(calls) + len(connections))
+    pending_is(len(calls) + 1)  # the write of v2 waits for a read index instead
     for call in calls:
         call.cancel()
     for connection in connections:
@@ -120,7 +120,6 @@ def check_lost_quorum(members):
     member, *others = members
     client = Client(member)
     member.put("k", "old")
-    # The very first key of v2 would wait for a read, and not as a proposal.
     expect("a key of version 2", fetch(member.port, "PUT", "/v2/keys/k?value=1")[0], 201)
     client.call("Lease/LeaseGrant", {"ID": 1, "TTL": 600})
     plain = check_streams_end(member, client, others)

@@ -76,7 +76,7 @@ class AccessTableTest(MemberCase):
         self.walk(member, "v2")
 
     def test_with_both(self):
-        member = self.start()
+        member = self.start("--enable-v2")
         enable_v2(member)
         remove_guest_role(member)
         enable_v3(member, V2_ROOT)

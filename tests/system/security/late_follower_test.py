@@ -1,4 +1,4 @@
-"""A follower that has missed `auth enable` lets no guest begin to use v2."""
+"""A follower that has missed `auth enable` lets no guest use v2."""
 
 import http.client
 import sys
@@ -11,9 +11,9 @@ from support.cluster_network import Machine, make_networks, run_inside
 from support.waiting import WAIT_SECONDS, wait_for
 
 
-def begin_put(member, path, body):
+def begin(member, method, path, body=""):
     connection = http.client.HTTPConnection(member.host, member.port, timeout=WAIT_SECONDS)
-    connection.request("PUT", path, body, FORM)
+    connection.request(method, path, body, FORM)
     return connection
 
 
@@ -23,22 +23,25 @@ class LateFollowerTest(MemberCase):
         self.addCleanup(machine.stop_if_running)
         return machine
 
-    def test_a_guest_writes_neither_the_first_key_nor_a_role(self):
+    def test_a_guest_uses_neither_keys_nor_roles(self):
         make_networks()
         members = self.cluster("abc", CHEAP_HASHES)
         leader = leader_of(members)
         follower = next(member for member in members if member is not leader)
+        self.assertEqual(begin(follower, "PUT", "/v2/keys/a", "value=0").getresponse().status, 201)
         follower.cut_off()
         leader.ask("auth/user/add", {"name": "root", "password": "pw"})
         leader.ask("auth/user/grant", {"user": "root", "role": "root"})
         leader.ask("auth/enable", {})
         wait_for("the follower has no leader", lambda: "leader" not in follower.status())
-        requests = [begin_put(follower, "/v2/keys/a", "value=1"),
-                    begin_put(follower, "/v2/auth/roles/mine", '{"role":"mine"}')]
+        requests = [begin(follower, "PUT", "/v2/keys/a", "value=1"),
+                    begin(follower, "DELETE", "/v2/keys/a"),
+                    begin(follower, "GET", "/v2/keys/a?quorum=true"),
+                    begin(follower, "PUT", "/v2/auth/roles/mine", '{"role":"mine"}')]
         follower.connect()
         for request in requests:
             self.assertIn(request.getresponse().status, (401, 500))  # 500: it has timed out
-        self.assertEqual(begin_put(leader, "/v2/keys/a", "value=1").getresponse().status, 401)
+        self.assertEqual(begin(leader, "PUT", "/v2/keys/a", "value=1").getresponse().status, 401)
 
 
 if __name__ == "__main__":

@@ -154,14 +154,13 @@ class RootPassword(MemberCase):
         member = self.used_by_v2_guests()
         member.stop()
         self.assert_closed(member.start(self.flag()))
-        member.await_line("closed the v2 API")
         self.assertFalse(member.responds("/v2/keys/key"))
         member.stop()
         self.assertFalse(member.start().responds("/v2/keys/key"))
         member.stop()
         self.assertTrue(member.start("--enable-v2").responds("/v2/keys/key"))
 
-    def test_v2_stays_open_with_a_warning_if_authentication_was_on_before(self):
+    def test_v2_is_closed_if_authentication_was_on_before(self):
         member = self.used_by_v2_guests()
         member.ask("auth/user/add", {"name": "root", "password": PASSWORD})
         member.ask("auth/role/add", {"name": "root"})
@@ -169,10 +168,7 @@ class RootPassword(MemberCase):
         member.ask("auth/enable", {})
         member.stop()
         self.assert_closed(member.start(self.flag()))
-        self.assertTrue(member.responds("/v2/keys/key"))
-        member.await_line("does not cover")
-        member.stop()
-        self.assertFalse(member.start(self.flag(), "--enable-v2=false").responds("/v2/keys/key"))
+        self.assertFalse(member.responds("/v2/keys/key"))
 
     def test_a_store_with_users_stays_as_it_is(self):
         member = self.single()

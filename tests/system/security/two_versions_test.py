@@ -50,18 +50,43 @@ class GuestsTest(MemberCase):
         self.assertEqual(set_key(member, login=basic("root", "wrong")), 401)
         self.assertNotIn(WARNING, member.log())
 
-    def test_clients_of_v2_are_still_served_with_warnings(self):
+    def test_a_used_v2_is_closed_too(self):
         member = self.single(CHEAP_HASHES)
-        self.assertEqual(set_key(member, "lock"), 201)
+        self.assertEqual(set_key(member), 201)
+        ctl(member, "user", "add", "root:three")
+        self.assertEqual(ctl(member, "auth", "enable").stderr, "")
+        for _ in ("at once", "after a restart"):
+            for method, path in (("GET", "keys/a"), ("GET", "keys/a?quorum=false"),
+                                 ("GET", "keys/a?quorum=true"), ("GET", "keys/a?wait=true"),
+                                 ("PUT", "keys/a"), ("DELETE", "keys/a"), ("GET", "members"),
+                                 ("GET", "machines"), ("GET", "stats/self"),
+                                 ("GET", "auth/enable")):
+                status, line = send(member.port, method, f"/v2/{path}")
+                self.assertEqual(status, 401, path)
+                self.assertIn("--enable-v2", line)
+            restart(member)
+        self.assertIn('"value":"1"', must(member, "GET", "/v2/keys/a", login=V3_ROOT))
+        self.assertNotIn(WARNING, member.log())
+
+    def test_with_the_flag_guests_are_served_with_warnings(self):
+        member = self.single(CHEAP_HASHES, "--enable-v2")
         ctl(member, "user", "add", "root:three")
         self.assertIn("the v2 API", ctl(member, "auth", "enable").stderr)
         member.await_line(WARNING)
-        must(member, "DELETE", "/v2/keys/lock")  # the only key
         restart(member)
         member.await_line(WARNING, times=2)
-        self.assertEqual(set_key(member, "lock"), 201)
+        self.assertEqual(set_key(member), 201)
         user = {"user": "root", "password": "mine"}
         self.assertEqual(send(member.port, "PUT", "/v2/auth/users/root", user)[0], 401)
+
+    def test_users_of_v2_still_log_in_but_its_role_guest_needs_the_flag(self):
+        member = self.single(CHEAP_HASHES)
+        enable_v2(member)
+        enable_v3(member, V2_ROOT)
+        self.assertEqual(set_key(member), 401)
+        self.assertEqual(ctl(member, "--v2", "-u", "bob:pw", "set", "a", "2").stdout, "2\n")
+        restart(member, "--enable-v2")
+        self.assertEqual(set_key(member), 200)
 
     def test_the_keys_and_users_of_root_let_no_guest_in_on_any_member(self):
         members = self.cluster("abc", CHEAP_HASHES)
@@ -74,14 +99,14 @@ class GuestsTest(MemberCase):
             self.assertEqual(send(member.port, "GET", "/v2/keys/a")[0], 401)
             self.assertEqual(set_key(member, login=basic("bob", "pw")), 200)
 
-    def test_guests_that_begin_while_authentication_is_off_stay_served(self):
+    def test_guests_are_served_only_while_authentication_is_off(self):
         member = self.single(CHEAP_HASHES)
         enable_v3(member)
         self.assertEqual(set_key(member, login=V3_ROOT), 201)
         must(member, "POST", "/v3/auth/disable", {}, token(member, "root", "three"))
         self.assertEqual(set_key(member), 200)
         must(member, "POST", "/v3/auth/enable", {})
-        self.assertEqual(set_key(member), 200)
+        self.assertEqual(set_key(member), 401)
 
     def test_root_of_v3_takes_v2_back(self):
         member = self.single(CHEAP_HASHES)

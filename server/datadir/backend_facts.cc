@@ -33,10 +33,12 @@ void note_cluster(const std::filesystem::path& backend, ClusterId cluster) {
 
 bool has_v2_content(const std::filesystem::path& backend) {
   Database database{backend.string(), Database::Access::read};
-  // Keys are below /1. The files below /2 are users and roles.
+  // Keys are below /1. The files below /2 are users and roles, except for /2/closed: see
+  // server/v2store/auth/records.h.
   return database.number(
              "SELECT EXISTS (SELECT 1 FROM v2_nodes WHERE path > CAST('/1/' AS BLOB) AND "
-             "(path < CAST('/10' AS BLOB) OR value IS NOT NULL))") != 0;
+             "(path < CAST('/10' AS BLOB) OR value IS NOT NULL) AND "
+             "path != CAST('/2/closed' AS BLOB))") != 0;
 }
 
 // Only a connection that may write deletes SQLite's other files when it closes.

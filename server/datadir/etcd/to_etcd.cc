@@ -140,7 +140,8 @@ class ToEtcd {
   raft::SnapshotMeta applied_;
   std::map<std::string, std::string> compaction_;  // its keys in the bucket `meta`
   std::string document_;
-  Minor format_ = 0;  // the version whose database is written
+  Minor applied_minor_ = 0;  // of the backend; the WAL may change the cluster version
+  Minor format_ = 0;         // the version whose database is written
   GivenBack out_;
 };
 
@@ -218,6 +219,16 @@ Status ToEtcd::read_document(backend::BackendWriter& backend,
     return restored.error();
   }
   out_.cluster_version = offline.machine.cluster_version();
+  applied_minor_ = minor_of(out_.cluster_version);
+  for (const raft::Entry& entry : log_.entries) {
+    if (auto version = version_set_by(entry)) out_.cluster_version = std::move(*version);
+  }
+  // etcd 3.6 would refuse this node (v2store/auth/records.h), and no client can delete it. An older
+  // etcd keeps it, because the removal raises the v2 index.
+  if (minor_of(out_.cluster_version) >= kMinorWithoutV2) {
+    static_cast<void>(offline.machine.v2_store().apply(
+        {.operation = v2store::Operation::remove, .key = "/2/closed"}));
+  }
   v2store::save_document(offline.machine.v2_store(),
                          [&](std::string_view chunk) { document_ += chunk; });
   return {};
@@ -226,12 +237,8 @@ Status ToEtcd::read_document(backend::BackendWriter& backend,
 // etcd reads the database of an older version, so write the older one if the WAL raises the cluster
 // version. If the WAL lowers it, the older etcd would refuse the database before it reads the WAL.
 Status ToEtcd::check_for_version() {
-  const Minor applied_minor = minor_of(out_.cluster_version);
-  for (const raft::Entry& entry : log_.entries) {
-    if (auto version = version_set_by(entry)) out_.cluster_version = std::move(*version);
-  }
   const Minor minor = minor_of(out_.cluster_version);
-  format_ = std::min(minor, applied_minor);
+  format_ = std::min(minor, applied_minor_);
   if (minor == 0) out_.cluster_version.clear();
   const std::string etcd = "etcd 3." + std::to_string(std::max(minor, kOldestMinor));
   if (minor >= kMinorWithoutV2 && has_v2_content(place_.backend)) {
@@ -247,7 +254,7 @@ Status ToEtcd::check_for_version() {
         "a v2 key or value is not UTF-8, and etcd's files cannot hold it. Change or delete it"};
   }
   for (const raft::Entry& entry : log_.entries) {
-    const bool lowers_version = minor < applied_minor && version_set_by(entry);
+    const bool lowers_version = minor < applied_minor_ && version_set_by(entry);
     if (can_apply(entry, minor) && !lowers_version) continue;
     return Error{Code::failed_precondition,
                  etcd + " cannot apply Raft log entry " + std::to_string(entry.index.value()) +

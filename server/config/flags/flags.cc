@@ -402,7 +402,10 @@ Flags monitoring_flags(Config& c) {
        "Serve the JSON gateway and the routes under /kv/.", g},
       {"enable-console", &c.http.enable_console,
        "Serve the web console at /ui. Requires the JSON gateway.", g},
-      {"enable-v2", &c.http.enable_v2, "Serve the v2 API.", g},
+      {"enable-v2", &c.http.enable_v2,
+       "Serve the v2 API. Under v3 authentication, it serves clients without credentials only if "
+       "this flag is given.",
+       g},
       {"v2-deprecation",
        Choices{&c.http.v2_deprecation,
                {"not-yet", "write-only", "write-only-skip-check", "write-only-drop-data", "gone"}},

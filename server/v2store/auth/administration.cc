@@ -56,6 +56,15 @@ Merged merge(const NameList& old, const NameList& grant, const NameList& revoke)
   return merged;
 }
 
+// Recipes for etcd revoke "/*" from the role guest, which starts without it here.
+bool revokes_etcd_default(const RoleRequest& request) {
+  const auto has_no_other = [](const NameList& list) {
+    return !list || std::ranges::all_of(*list, [](const auto& each) { return each == "/*"; });
+  };
+  return request.role.name == kGuestRole && request.grant.is_empty() &&
+         has_no_other(request.revoke.read) && has_no_other(request.revoke.write);
+}
+
 Plan refused(int status, const std::string& text) {
   return {{}, refusal(status, "auth: " + text)};
 }
@@ -79,9 +88,10 @@ Plan Administration::enable() {
   }
   Plan plan;
   if (!access_.find_role(kGuestRole)) {
-    const std::vector<std::string> all{"/*"};
+    // etcd grants every key here. The entry holds the whole record, so all members store the same.
+    const std::vector<std::string> none;
     plan = create(role_key(kGuestRole),
-                  to_json(RoleRecord{std::string{kGuestRole}, {all, all}}).text(), {});
+                  to_json(RoleRecord{std::string{kGuestRole}, {none, none}}).text(), {});
   }
   std::ranges::move(change(enabled_key(), "true", {}).commands, std::back_inserter(plan.commands));
   return plan;
@@ -225,7 +235,7 @@ Plan Administration::update_role(const RoleRecord& old, const RoleRequest& reque
     return refused(kConflict, "Granting duplicate write permission " + *write.granted_twice);
   }
   const RoleRecord role{old.name, {read.names, write.names}};
-  if (role == old) {
+  if (role == old && !revokes_etcd_default(request)) {
     return refused(kBadRequest, "Role not updated. Use grant/revoke to update the role.");
   }
   const std::string value = to_json(role).text();

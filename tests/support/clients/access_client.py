@@ -66,6 +66,7 @@ def enable_v2(member, login=None):
     everything = {"kv": {"read": ["/*"], "write": ["/*"]}}
     for path, body in (("users/root", {"user": "root", "password": "two"}),
                        ("roles/app", {"role": "app", "permissions": everything}),
+                       ("roles/guest", {"role": "guest", "permissions": everything}),
                        ("users/bob", {"user": "bob", "password": "pw", "roles": ["app"]}),
                        ("enable", "")):
         must(member, "PUT", f"/v2/auth/{path}", body, login)

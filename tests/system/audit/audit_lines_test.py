@@ -363,6 +363,7 @@ class V2Test(LinesCase):
             member, {"operation": "put", "user": None},
             {"operation": "user_put", "target_user": "root", "sets_password": True},
             {"operation": "role_put", "role": "app", "read": ["/*"], "write": ["/*"]},
+            {"operation": "role_put", "role": "guest"},
             {"operation": "user_put", "target_user": "bob", "roles": ["app"]},
             {"operation": "auth_enable", "via": "v2", "result": "ok"},
             {"operation": "put", "user": "bob", "result": "ok"},

@@ -115,6 +115,38 @@ class GuestsTest(MemberCase):
         self.assertEqual(send(member.port, "DELETE", "/v2/auth/enable", login=V3_ROOT)[0], 200)
 
 
+class GuestRoleTest(MemberCase):
+    def setUp(self):
+        super().setUp()
+        self.server = self.single(CHEAP_HASHES)
+        self.assertEqual(set_key(self.server), 201)
+        self.as_root("user add root:two", "auth enable")
+
+    def as_root(self, *lines, status=0):
+        for line in lines:
+            done = ctl(self.server, "--v2", "-u", "root:two", *line.split())
+            self.assertEqual(done.returncode, status, f"{line}: {done.stderr}")
+
+    def statuses_of_a_guest(self):
+        return [send(self.server.port, method, "/v2/keys/a")[0] for method in ("GET", "PUT")]
+
+    def test_it_begins_without_permissions_and_keeps_what_it_is_granted(self):
+        self.assertEqual(self.statuses_of_a_guest(), [401, 401])
+        self.as_root("role grant guest --path /* --read", "auth disable", "auth enable")
+        self.assertEqual(self.statuses_of_a_guest(), [200, 401])
+
+    def test_the_recipes_for_etcd_succeed(self):
+        for access in ("write", "read", "rw"):
+            self.as_root(f"role revoke guest --path /* --{access}")
+        self.assertEqual(self.statuses_of_a_guest(), [401, 401])
+        self.as_root("role remove guest")
+
+    def test_other_revocations_without_an_effect_still_fail(self):
+        self.as_root("role grant guest --path /* --rw", "role add app",
+                     "role grant app --path /a --rw")
+        self.as_root("role revoke guest --path /a --rw", "role revoke app --path /* --rw", status=1)
+
+
 class SecretsTest(MemberCase):
     def protected(self):
         member = self.single(CHEAP_HASHES)

@@ -75,8 +75,9 @@ class AuthDuel {
   std::string maybe(const std::string& name, const std::string& json) {
     return rng_.chance(1, 3) ? ",\"" + name + "\":" + json : "";
   }
+  // Without "/*": only etcd refuses to revoke it from a role guest that lacks it.
   std::string permissions() {
-    return R"({"kv":{"read":)" + list({"/a", "/b/*"}) + R"(,"write":)" + list({"/*", "/c"}) + "}}";
+    return R"({"kv":{"read":)" + list({"/a", "/b/*"}) + R"(,"write":)" + list({"/d*", "/c"}) + "}}";
   }
 
   void put_user(const std::string& name) {

@@ -74,6 +74,8 @@ def paths():
 def while_it_is_on():
     yield user("root", ',"password":"secret"')
     yield user("ann", ',"grant":["r"]')
+    # Only etcd would give guests these permissions by itself.
+    yield role("guest", ',"permissions":{"kv":{"read":["/*"],"write":["/*"]}}')
     yield page("PUT", "/auth/enable")
     yield page("GET", "/auth/enable")
     for who in ((), (ROOT,), (ANN,), (login("ann", "wrong"),), (login("none", "x"),)):

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <utility>
+#include <variant>
 
 #include "common/json/base64.h"
 #include "server/auth/grant.h"
@@ -169,6 +170,59 @@ bool may_become_root(const Services& services, const std::string& name) {
   return name == auth::kRoot || (user != nullptr && user->has_role(auth::kRoot));
 }
 
+// ---- Grants of permissions
+
+using etcdserverpb::AuthRoleGrantPermissionRequest;
+using etcdserverpb::AuthRoleGrantPermissionResponse;
+
+// A repair fails only if another grant for the same range comes between its two entries.
+constexpr int kGrantRepairsMax = 3;
+
+// Responds once the applied grant is in effect. etcd and every release must apply an entry alike,
+// so a permission that exceeds the grant is removed by further entries: a revocation of the range,
+// and the grant again. Both are proposed at once, and even if the client has gone, so that the role
+// is not left without the permission.
+void finish_grant(Services& services, const CallPtr& call, const Command& command,
+                  const Result<Applied>& applied, int repairs) {
+  if (!applied) return call->fail(applied.error());
+  const auto& grant = std::get<AuthRoleGrantPermissionRequest>(command.request);
+  if (state_of_grant(services.replica.access().store(), grant) != auth::GrantState::exceeded) {
+    return send(services, *call, applied->revision, AuthRoleGrantPermissionResponse{});
+  }
+  if (repairs == kGrantRepairsMax) {
+    return call->fail(
+        {Code::aborted, "etcdserver: other grants change this permission; try again"});
+  }
+  etcdserverpb::AuthRoleRevokePermissionRequest revoke;
+  revoke.set_role(grant.name());
+  revoke.set_key(grant.perm().key());
+  revoke.set_range_end(grant.perm().range_end());
+  replica::Proposer& proposer = services.replica.proposer();
+  // The state after the grant shows whether the revocation has failed.
+  proposer.propose_own(command.header.who, std::move(revoke),
+                       [](const Command&, const Result<Applied>&) {});
+  proposer.propose_own(
+      command.header.who, grant,
+      [&services, call, repairs](const Command& again, const Result<Applied>& end) {
+        finish_grant(services, call, again, end, repairs + 1);
+      });
+}
+
+// As with a password, an unchanged permission needs no entry, which would outdate all JWTs. Without
+// authentication, there was no read index, and this member may lag.
+void propose_grant(Services& services, const CallPtr& call, AuthRoleGrantPermissionRequest request,
+                   std::string_view wire) {
+  const auth::Store& store = services.replica.access().store();
+  if (store.is_enabled() && state_of_grant(store, request) == auth::GrantState::in_effect) {
+    const Revision revision = services.replica.store().revision();
+    return send(services, *call, revision, AuthRoleGrantPermissionResponse{});
+  }
+  propose(services, call, std::move(request), wire,
+          [&services, call](const Command& command, const Result<Applied>& applied) {
+            finish_grant(services, call, command, applied, 0);
+          });
+}
+
 // ---- Requests that read
 
 template <class Request, class Check>
@@ -290,12 +344,15 @@ void auth_role_delete(Services& services, const CallPtr& call, std::string_view 
 }
 
 void auth_role_grant_permission(Services& services, const CallPtr& call, std::string_view message) {
-  using Response = etcdserverpb::AuthRoleGrantPermissionResponse;
-  etcdserverpb::AuthRoleGrantPermissionRequest request;
+  AuthRoleGrantPermissionRequest request;
   if (!may_change(services, *call, message, request)) return;
   // Applying would refuse it too. But etcd before 3.4.25 and 3.5.8 would grant it, or crash.
   if (const Status valid = auth::check_grant(request); !valid) return call->fail(valid.error());
-  propose_change<Response>(services, call, std::move(request), message);
+  permit_change(
+      services, call, Action::change_auth,
+      [&services, call, request = std::move(request), wire = std::string{message}]() mutable {
+        propose_grant(services, call, std::move(request), wire);
+      });
 }
 
 void auth_role_revoke_permission(Services& services, const CallPtr& call,

@@ -207,6 +207,7 @@ process_tests = {
   'security/certificate_rules' : {'args' : with_ctl, 'timeout' : 600},
   'security/gateway_certificate' : {},
   'security/ignored_protection' : {'args' : with_ctl, 'timeout' : 180},
+  'security/grants' : {},
   'security/late_follower' : {},
   'security/peer_tls' : {},
   'security/revoked_clients' : {'args' : with_ctl, 'timeout' : 180},

@@ -91,8 +91,8 @@ struct Conditions {
   bool compares = false;
 };
 
-void choose_way(std::string_view method, const Conditions& conditions, bool waits, bool is_quorum,
-                KeyRequest& request) {
+void choose_way(std::string_view method, const Conditions& conditions, bool waits,
+                std::optional<bool> quorum, KeyRequest& request) {
   using v2store::Operation;
   request.way = Way::propose;
   if (method == "PUT") {
@@ -103,8 +103,9 @@ void choose_way(std::string_view method, const Conditions& conditions, bool wait
     request.command.operation = v2store::delete_operation(conditions.compares);
   } else {
     request.command.operation = Operation::get;
-    const bool is_get = method == "GET";
-    if (!is_get || !is_quorum) request.way = is_get && waits ? Way::watch : Way::read;
+    if (method == "GET" && quorum == true) return;
+    const Way read = quorum == false ? Way::stale_read : Way::read;
+    request.way = waits ? Way::watch : read;
   }
 }
 
@@ -125,6 +126,10 @@ std::string key_of(std::string_view path) {
 
 }  // namespace
 
+bool allows_stale_read(const Form& form) {
+  return Parameters{form}.maybe_flag("quorum") == false;
+}
+
 Response<KeyRequest> parse_key_request(std::string_view method, std::string_view path,
                                        const Form& form, Clock::Wall now) {
   KeyRequest request;
@@ -136,7 +141,7 @@ Response<KeyRequest> parse_key_request(std::string_view method, std::string_view
   parameters.flag("sorted");  // listings are always sorted
   const bool waits = parameters.flag("wait");
   command.is_directory = parameters.flag("dir");
-  const bool is_quorum = parameters.flag("quorum");
+  const auto quorum = parameters.maybe_flag("quorum", "\"");
   request.is_stream = parameters.flag("stream");
   if (waits && method != "GET") {
     parameters.fail(FailureCode::invalid_field, "\"wait\" can only be used with GET requests");
@@ -160,7 +165,7 @@ Response<KeyRequest> parse_key_request(std::string_view method, std::string_view
   command.key = key_of(path);
   command.value = SharedBytes{parameters.text("value")};
   if (ttl) command.expires = end_of(*ttl, now);
-  choose_way(method, conditions, waits, is_quorum, request);
+  choose_way(method, conditions, waits, quorum, request);
   return request;
 }
 

@@ -50,6 +50,15 @@ Result<bool> has_form(const net::RequestHead& head) {
   return *type == kFormType;
 }
 
+// No entry commits without a sole voter. If that has applied its whole log, it is up to date, and a
+// read index would only cost time.
+bool has_every_write(const replica::Replica& replica) {
+  const raft::Node& node = replica.node();
+  const auto& voters = node.conf_state().voters;
+  return voters.size() == 1 && voters.front() == node.id() &&
+         replica.applied() == node.last_index();
+}
+
 class KeyCall final : public BodyCall {
  public:
   KeyCall(Context& context, const net::RequestHead& head, std::string_view path,
@@ -91,7 +100,9 @@ class KeyCall final : public BodyCall {
         [self = Ptr{this}](const Status& confirmed) { self->caught_up(confirmed); });
   }
 
+  // The login is checked after the read index, so that a refusal is not stale either.
   [[nodiscard]] bool needs_read_index() const {
+    if (request_.way == Way::read) return !has_every_write(context().replica);
     return request_.way == Way::propose && may_have_missed_closing(context());
   }
 
@@ -157,7 +168,7 @@ class KeyCall final : public BodyCall {
 
   void carry_out(const Visitor& visitor = {}) {
     if (request_.way == Way::watch) return watch(visitor);
-    if (request_.way == Way::read) {
+    if (request_.way != Way::propose) {
       const auto node = context().v2_store().get(request_.command.key);
       return node ? finish_with(**node) : respond(context(), exchange(), node.error());
     }
@@ -199,7 +210,7 @@ class KeyCall final : public BodyCall {
   }
 
   // The tree may change while a read waits for the budget, so the read starts again. It then sees a
-  // later state, which is also valid for a quorum read.
+  // later state, which is also valid for a linearizable read.
   void finish_with(const v2store::Node& node) {
     std::size_t bytes = 0;
     if (const v2store::Directory* const directory = as_directory(node)) {

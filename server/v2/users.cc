@@ -10,6 +10,7 @@
 #include "server/http/text_handler.h"
 #include "server/v2/body_call.h"
 #include "server/v2/guests.h"
+#include "server/v2/key_request.h"
 #include "server/v2/login.h"
 #include "server/v2/respond.h"
 #include "server/v2store/auth/administration.h"
@@ -58,6 +59,7 @@ class UsersCall final : public BodyCall {
         method_{head.method},
         subject_{subject},
         name_{name},
+        query_{head.query},
         credentials_{head, audit()} {
     AuditedExchange* const line = audit();
     if (line == nullptr) return;
@@ -82,17 +84,24 @@ class UsersCall final : public BodyCall {
 
   void serve(Body body) override {
     body_ = std::move(body.bytes);
-    if (subject_ == Subject::enabled && method_ == "GET") {
-      return require_login_if_closed(context(), credentials_, &exchange(),
-                                     [self = Ptr{this}] { self->carry_out(); });
-    }
-    if (method_ == "GET" || !may_lag(context())) return check_login();
+    if (!needs_read_index()) return check_login();
     context().replica.reads().confirm([self = Ptr{this}](const Status& confirmed) {
       confirmed ? self->check_login() : self->fail();
     });
   }
 
+  [[nodiscard]] bool needs_read_index() const {
+    if (method_ != "GET") return may_lag(context());
+    Form form;
+    form.add(query_);
+    return !allows_stale_read(form);
+  }
+
   void check_login() {
+    if (subject_ == Subject::enabled && method_ == "GET") {
+      return require_login_if_closed(context(), credentials_, &exchange(),
+                                     [self = Ptr{this}] { self->carry_out(); });
+    }
     const bool has_own_root = Access{context().v2_store()}.is_enabled();
     if (!has_own_root && !context().has_v3_authentication()) return carry_out();
     check_root(context(), credentials_, [self = Ptr{this}, has_own_root](Result<bool> is_root) {
@@ -207,6 +216,7 @@ class UsersCall final : public BodyCall {
   std::string method_;
   Subject subject_;
   std::string name_;
+  std::string query_;
   Credentials credentials_;
   std::string body_;
   v2store::UserRequest user_;

@@ -1,4 +1,5 @@
 #include <ostream>
+#include <utility>
 
 #include "ctl/v2/commands/commands.h"
 #include "ctl/v2/keys.h"
@@ -8,8 +9,10 @@ namespace quorate::ctl::v2 {
 namespace {
 
 const FlagSpec kSortFlag{"sort", FlagSpec::Kind::boolean, "sort by key", {}};
-const FlagSpec kQuorumFlag{
-    "quorum, q", FlagSpec::Kind::boolean, "make a linearizable read, confirmed by a quorum", {}};
+const FlagSpec kQuorumFlag{"quorum, q",
+                           FlagSpec::Kind::boolean,
+                           "read through the Raft log; --quorum=false allows a stale result",
+                           {}};
 
 std::string truth(bool value) {
   return value ? "true" : "false";
@@ -19,13 +22,12 @@ Outcome<KeyResponse> read_key(const Request& request, const std::string& key) {
   const auto session = Session::open(request);
   if (!session) return session.error();
   const Options& options = request.options;
+  FormFields query{{"recursive", truth(options.boolean("recursive"))},
+                   {"sorted", truth(options.boolean("sort"))}};
+  // etcdctl always sends the parameter, but quorum=false asks for a read that may be stale.
+  if (options.is_given("quorum")) query.emplace_back("quorum", truth(options.boolean("quorum")));
   return ask((*session)->cluster(),
-             {.method = "GET",
-              .key = key,
-              .query = {{"quorum", truth(options.boolean("quorum"))},
-                        {"recursive", truth(options.boolean("recursive"))},
-                        {"sorted", truth(options.boolean("sort"))}},
-              .form = std::nullopt},
+             {.method = "GET", .key = key, .query = std::move(query), .form = std::nullopt},
              (*session)->until());
 }
 

@@ -36,6 +36,7 @@ class LateFollowerTest(MemberCase):
         wait_for("the follower has no leader", lambda: "leader" not in follower.status())
         requests = [begin(follower, "PUT", "/v2/keys/a", "value=1"),
                     begin(follower, "DELETE", "/v2/keys/a"),
+                    begin(follower, "GET", "/v2/keys/a"),
                     begin(follower, "GET", "/v2/keys/a?quorum=true"),
                     begin(follower, "PUT", "/v2/auth/roles/mine", '{"role":"mine"}')]
         follower.connect()

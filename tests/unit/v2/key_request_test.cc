@@ -40,6 +40,10 @@ TEST_CASE("the parameters of a request are parsed") {
   CHECK(operation_of("DELETE", "prevValue=x") == Operation::compare_and_delete);
   CHECK(parse("PUT", "")->way == Way::propose);
   CHECK(parse("GET", "")->way == Way::read);
+  CHECK(parse("GET", "wait=false")->way == Way::read);
+  CHECK(parse("GET", "quorum=false")->way == Way::stale_read);
+  CHECK(parse("HEAD", "quorum=0")->way == Way::stale_read);
+  CHECK(parse("GET", "wait=true&quorum=false")->way == Way::watch);
   CHECK(parse("GET", "wait=true")->way == Way::watch);
   CHECK(parse("GET", "wait=true&quorum=true")->way == Way::propose);
   CHECK(parse("HEAD", "quorum=true")->way == Way::read);

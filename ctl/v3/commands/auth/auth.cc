@@ -53,12 +53,8 @@ Outcome<> AuthEnable::run(Context& context, const std::vector<std::string>& args
 
 // Probes v2 as an anonymous client, and warns if it gets through.
 void AuthEnable::warn_of_v2(Context& context, const ClientConfig& config) {
-  const auto get = [&](const std::string& target) {
-    return http_get(context.loop(), config, config.endpoints.front(), target, config.dial_timeout);
-  };
-  // Another member may have served AuthEnable. /health waits until this member has caught up.
-  if (config.endpoints.size() > 1) (void)get("/health");
-  const auto page = get("/v2/auth/enable");
+  const auto page = http_get(context.loop(), config, config.endpoints.front(), "/v2/auth/enable",
+                             config.dial_timeout);
   if (!page) return;
   const bool has_own_users = page->find("true") != std::string::npos;
   context.err() << "Warning: this does not cover the v2 API (/v2), which still serves clients "

@@ -59,8 +59,10 @@ bool has_v2_keys(v3::Context& context, v3::Client& client, const std::string& pa
   if (auto login = config.login.basic_authorization(endpoint)) {
     headers.push_back({"Authorization", std::move(*login)});
   }
-  const std::string target =
-      "/v2/keys" + url_escape(clean_path(path, TrailingSlash::dropped), kPlainInPath);
+  // The caller's own read came first. If that may be stale, this one must not wait for a leader.
+  const std::string target = "/v2/keys" +
+                             url_escape(clean_path(path, TrailingSlash::dropped), kPlainInPath) +
+                             "?quorum=false";
   Result<http::Response> page = Error{};
   client::Round round{context.loop(), flags.command_timeout};
   v3::ask_page(

@@ -123,6 +123,7 @@ process_tests = {
   'cluster/undialable_leader' : {'timeout' : 180},
   'cluster/upgrade' : {'timeout' : 1200, 'suite' : 'on-demand'},  # builds an earlier release
   'cluster/versions' : {'args' : with_ctl, 'timeout' : 300},
+  'cluster/v2_reads' : {'args' : with_ctl},
   'cluster/without_quorum' : {'args' : with_ctl, 'timeout' : 180},
   'failover/dead_leader' : {'timeout' : 300},
   'failover/refused_links' : {'timeout' : 300},

@@ -37,6 +37,8 @@ struct Config {
   std::size_t inflight_bytes_max = std::size_t{64} << 20;
   // Limits the size of uncommitted proposals, and so the log's memory. Further ones are dropped.
   std::size_t uncommitted_bytes_max = std::size_t{1} << 30;
+  // The lowest term in which this member stands in a restored cluster's first election.
+  Term restored_term{};
 };
 
 // The state that a member reads from its disk at the start. Empty for a member that never ran.

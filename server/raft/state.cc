@@ -62,6 +62,13 @@ bool is_admissible(const Core& core, const Message& message) {
   return false;
 }
 
+// True if the log begins with a restore, which leaves term 1, and no leader has written to it.
+// Each leader begins with a normal entry; --force-new-cluster writes only conf changes.
+bool awaits_first_leader(const EntryLog& log) {
+  return log.start_index() != Index{} && log.matches(log.start_index(), Term{1}) &&
+         std::ranges::find(log.entries(), EntryType::normal, &Entry::type) == log.entries().end();
+}
+
 }  // namespace
 
 Node::State::State(const Config& config, Rng rng, Restored restored)
@@ -126,10 +133,15 @@ bool Node::State::reach(Term term) {
   return term == core.term;
 }
 
+// Raft needs terms to rise, but not by one. A restored cluster skips the terms that its clients may
+// have seen before the restore. It does so only here: the checks of the start know restored files
+// by their term 1, and a pre-vote must change no term.
 // Requires: this member does not lead.
 void Node::State::stand(Cause cause) {
   if (!core.may_stand()) return;
-  begin_term(core.term.next());
+  const Term next = core.term.next();
+  const bool jumps = next < core.config.restored_term && awaits_first_leader(core.log);
+  begin_term(jumps ? core.config.restored_term : next);
   role.emplace<Candidate>(core, cause);
 }
 

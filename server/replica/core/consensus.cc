@@ -3,9 +3,11 @@
 #include <utility>
 
 #include "common/text/hex.h"
+#include "server/raft/configuration.h"
 #include "server/raft/entry_log.h"
 #include "server/replica/apply/state_machine.h"
 #include "server/replica/base/errors.h"
+#include "server/replica/base/restored_term.h"
 #include "server/replica/core/apply_loop.h"
 #include "server/replica/core/lease_coordinator.h"
 #include "server/replica/core/proposer.h"
@@ -24,15 +26,20 @@ raft::Restored with_founding(raft::Restored log) {
   return log;
 }
 
+raft::Config with_restored_term(raft::Config config, const Clock& clock) {
+  config.restored_term = restored_term_at(clock.wall());
+  return config;
+}
+
 // True if another leader writes to a member that is the only voter of its cluster. That happens
 // when an initial member has lost its disk and bootstrapped again: ids derive from the flags, so it
 // has its old ids. Its new WAL may match the leader's in index and term, and Raft would merge two
-// histories.
+// histories. A restored member may keep its ids too, and its term is above that of its old cluster.
 bool is_from_other_cluster(const raft::Message& message, const raft::Node& node) {
   using raft::MessageType;
   const auto& voters = node.conf_state().voters;
-  if (voters.size() != 1 || *voters.begin() != node.id() || message.term < node.term())
-    return false;
+  if (voters.size() != 1 || *voters.begin() != node.id()) return false;
+  if (message.term < node.term() && raft::is_member(node.conf_state(), message.from)) return false;
   const bool is_from_leader = message.type == MessageType::append ||
                               message.type == MessageType::heartbeat ||
                               message.type == MessageType::snapshot;
@@ -70,7 +77,8 @@ Consensus::Consensus(const Core& core, const Ports& ports, Parts parts, raft::Re
       wal_{ports.log},
       peers_{ports.peers},
       parts_{parts},
-      node_{core.config.raft, rng, with_founding(std::move(restored))} {}
+      node_{with_restored_term(core.config.raft, core.clock), rng,
+            with_founding(std::move(restored))} {}
 
 void Consensus::receive(raft::Message message) {
   const bool is_append = message.type == raft::MessageType::append;

@@ -5,7 +5,7 @@
 //   explorer_test [--start NAME] [--deviations N] [--milestones] [--only KIND,KIND...]
 //   explorer_test --start NAME --replay TRACE
 //
-// --start       voters, learner, founding or plain; without it, each in turn
+// --start       voters, learner, founding, plain or restored; without it, each in turn
 // --deviations  the most in one run (2)
 // --milestones  deviates only at rest, and after a change of a role, a term or a commit index
 // --only        takes only these kinds of deviations, such as isolate,read
@@ -26,8 +26,9 @@
 // - A member compacts its log, so that a follower needs a snapshot or entries from the disk.
 //
 // The starts are `voters` (three of them), `learner` (two voters and a learner), `founding` (a new
-// cluster), and `plain` (three voters without pre-votes or the quick failover). Two deviations take
-// seconds. Three, at milestones, take a minute or two for each start.
+// cluster), `plain` (three voters without pre-votes or the quick failover), and `restored` (three
+// voters whose first election jumps to a term from their clocks). Two deviations take seconds.
+// Three, at milestones, take a minute or two for each start.
 //
 // These things lie outside the bounds, and are left to the simulations and to real servers:
 //

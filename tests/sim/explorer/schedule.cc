@@ -19,6 +19,11 @@ using In = Input::Kind;
 constexpr std::uint32_t kElectionTicks = 4;
 constexpr std::uint8_t kChangesMax = 2;
 
+// The clocks of two members agree, and the third is ahead.
+Term restored_term_of(MemberId id) {
+  return Term{id == MemberId{2} ? 12U : 10U};
+}
+
 // Small messages and windows make short logs meet the limits. "plain" elects as etcd 3.4 does by
 // default.
 raft::Config config_for(std::string_view start, MemberId id) {
@@ -29,7 +34,8 @@ raft::Config config_for(std::string_view start, MemberId id) {
           .has_failover = start != "plain",
           .sends_snapshot_to_empty = true,
           .append_bytes_max = has_pairs ? 90U : 1U,
-          .inflight_messages_max = 2};
+          .inflight_messages_max = 2,
+          .restored_term = start == "restored" ? restored_term_of(id) : Term{}};
 }
 
 Machine first_machine(std::string_view start, MemberId id) {
@@ -112,7 +118,9 @@ std::uint64_t World::fingerprint() const {
 }
 
 Schedule::Schedule(std::string_view start, std::ostream* trace)
-    : has_failover_{config_for(start, {}).has_failover}, trace_{trace} {
+    : has_failover_{config_for(start, {}).has_failover},
+      first_term_{config_for(start, {}).restored_term},
+      trace_{trace} {
   for (unsigned member = 1; member <= kMembers; ++member) {
     first_.machines[member] = memo_.add(first_machine(start, MemberId{member}));
     first_.history = memo_.checked(first_.history, summary(first_, member).view);
@@ -232,6 +240,8 @@ void Schedule::run(World& world, Focus& focus, Task task) {
   machine = step.machine;
   const Summary& after = memo_.summary(machine);
   check_handover(world, task.member);
+  claim(after.role != raft::Role::leader || after.term >= first_term_.value(),
+        "a restored cluster has no leader in a term that its clients may have seen");
   if (after.view != before.view) world.history = memo_.checked(world.history, after.view);
   const unsigned size_before = world.size;
   for (Number number = step.first_result; number < step.end_result; ++number) {

@@ -30,7 +30,8 @@
 
 namespace quorate::sim::explorer {
 
-inline constexpr std::array<std::string_view, 4> kStarts{"voters", "learner", "founding", "plain"};
+inline constexpr std::array<std::string_view, 5> kStarts{"voters", "learner", "founding", "plain",
+                                                         "restored"};
 inline constexpr unsigned kMembers = 4;  // the last one runs only once a change names it
 
 // An input on its way to a member.
@@ -141,6 +142,7 @@ class Schedule {
   Memo memo_;
   World first_;
   bool has_failover_;
+  Term first_term_;  // no member leads in an earlier one
   std::ostream* trace_;
 };
 

@@ -145,7 +145,8 @@ SnapshotRestore::SnapshotRestore(const v3::OutputFlags& output)
   source_.add_to(flags());
   flags().add("initial-memory-map-size", memory_map_size_, "Has no effect");
   flags().add("bump-revision", revision_bump_,
-              "Add this number to the snapshot's revision; needs --mark-compacted");
+              "Add this number to the snapshot's revision; needs --mark-compacted, unless it is 0 "
+              "(default: 1000000000 for the data of Kubernetes, otherwise 0)");
   flags().add("mark-compacted", marks_compacted_,
               "Mark all revisions up to the new one as compacted; needs --bump-revision");
   flags().add("revision", state_.revision, "Restore the keys as they were at this revision");
@@ -351,7 +352,9 @@ Status SnapshotRestore::restore(datadir::SnapshotImport request, std::ostream& e
     request.place = {trial.emplace(std::move(*made)).path() / "data", {}};
     request.is_dry_run = true;
   }
-  request.revisions_skipped = static_cast<std::int64_t>(revision_bump_);
+  if (const auto bump = flags().find("bump-revision"); bump && bump->was_given) {
+    request.revisions_skipped = static_cast<std::int64_t>(revision_bump_);
+  }
   request.progress = [&](std::uint64_t done_bytes, std::uint64_t whole_bytes) {
     progress.show(done_bytes, whole_bytes);
     return !is_interrupted();

@@ -17,6 +17,7 @@
 #include "server/datadir/snapshot/backend_filler.h"
 #include "server/datadir/snapshot/copy_rows.h"
 #include "server/datadir/snapshot/kept_rows.h"
+#include "server/datadir/snapshot/kubernetes_keys.h"
 #include "server/datadir/snapshot/missing_leases.h"
 #include "server/datadir/snapshot/read_bucket.h"
 #include "server/datadir/snapshot/unversioned_state.h"
@@ -49,13 +50,15 @@ class Import {
   Status copy_snapshot_rows(mvcc::Row::Fields& last, backend::RowLoader& rows);
   Status copy_with_later_rows(mvcc::Row::Fields& last, backend::RowLoader& rows);
   Status report(std::uint64_t done_bytes, std::uint64_t whole_bytes) const;
-  void skip_revisions(const mvcc::Row::Fields& last, backend::RowLoader& rows);
+  void add_row(const mvcc::StoredRow& row, mvcc::Row::Fields& last, backend::RowLoader& rows);
+  void skip_revisions(Revision newest, const mvcc::Row::Fields& last, backend::RowLoader& rows);
   // The target is a BackendFiller or an UnversionedState.
   Status copy_buckets(auto& target) const;
   Status copy_v2_store(auto& target) const;
   void begin_cluster(BackendFiller& backend) const;
   void grant_missing_leases(BackendFiller& backend) const;
   Status write_log() const;
+  void warn_of_bump() const;
   void warn_of_leases() const;
   void warn_of_content() const;
   void warn_of_members() const;
@@ -78,6 +81,8 @@ class Import {
   std::stop_source is_stopped_;     // stops the thread that checks the hash
   std::vector<BucketChange> meta_;  // how far the keys are compacted
   std::optional<Revision> bumped_;  // the new revision, if revisions are skipped
+  Revision last_row_;               // its revision, before that
+  KubernetesKeys kubernetes_;
   MissingLeases missing_;
   UnversionedState unversioned_;  // only with later changes
 };
@@ -107,6 +112,7 @@ Status Import::run() {
   if (!copied) return copied;
   if (const Status written = write_log(); !written) return written;
   if (const Status finished = directory_->finish(); !finished) return finished;
+  warn_of_bump();
   warn_of_leases();
   warn_of_content();
   if (!import_.is_dry_run) warn_of_members();
@@ -167,8 +173,10 @@ Status Import::copy_keys() {
                                          " is not in the snapshot, which ends at revision " +
                                          std::to_string(end.value())};
   }
-  last.revision.main = newest;
-  if (import_.revisions_skipped > 0) skip_revisions(last, rows);
+  last_row_ = last.revision.main;
+  const std::int64_t skipped =
+      import_.revisions_skipped.value_or(kubernetes_.exist() ? kKubernetesBump : 0);
+  if (skipped > 0) skip_revisions(Revision{newest.value() + skipped}, last, rows);
   rows.finish();
   return {};
 }
@@ -180,10 +188,16 @@ Status Import::report(std::uint64_t done_bytes, std::uint64_t whole_bytes) const
   return Error{Code::cancelled, "stopped"};
 }
 
+void Import::add_row(const mvcc::StoredRow& row, mvcc::Row::Fields& last,
+                     backend::RowLoader& rows) {
+  append_row(row, last, rows);
+  if (!import_.revisions_skipped) kubernetes_.add(row);
+}
+
 Status Import::copy_snapshot_rows(mvcc::Row::Fields& last, backend::RowLoader& rows) {
   const boltfile::File& file = snapshot_->file();
   const auto append = [&](const mvcc::StoredRow& row) {
-    append_row(row, last, rows);
+    add_row(row, last, rows);
     missing_.add_row(row.key, row.fields.lease);
   };
   return read_rows(file, import_.at, append,
@@ -212,7 +226,7 @@ Status Import::copy_with_later_rows(mvcc::Row::Fields& last, backend::RowLoader&
     return read;
   };
   if (!has_compacted_rows) {
-    return replay([&](const mvcc::StoredRow& row) { append_row(row, last, rows); });
+    return replay([&](const mvcc::StoredRow& row) { add_row(row, last, rows); });
   }
 
   KeptRows kept{compacted()};
@@ -220,7 +234,7 @@ Status Import::copy_with_later_rows(mvcc::Row::Fields& last, backend::RowLoader&
   if (!read) return read;
   kept.finish();
   const auto append = [&](const mvcc::StoredRow& row) {
-    if (kept.contains(row)) append_row(row, last, rows);
+    if (kept.contains(row)) add_row(row, last, rows);
   };
   read = read_rows(file, {}, append, report_from(pass_bytes));
   if (read) read = later.reread(kept, append, report_from(pass_bytes + file.database_bytes()));
@@ -230,8 +244,8 @@ Status Import::copy_with_later_rows(mvcc::Row::Fields& last, backend::RowLoader&
 
 // As etcd does: add a row with an empty key at the new revision, and schedule a compaction up to
 // it.
-void Import::skip_revisions(const mvcc::Row::Fields& last, backend::RowLoader& rows) {
-  const Revision newest{last.revision.main.value() + import_.revisions_skipped};
+void Import::skip_revisions(Revision newest, const mvcc::Row::Fields& last,
+                            backend::RowLoader& rows) {
   mvcc::Row::Fields fields;
   fields.number = last.number.next();
   fields.revision = {newest, 0};
@@ -323,6 +337,17 @@ Status Import::write_log() const {
 }
 
 // ---- Warnings for the operator
+
+// etcdutl counts from the last row, even if the compacted revision is higher.
+void Import::warn_of_bump() const {
+  if (!bumped_ || import_.revisions_skipped) return;
+  log_.warn(
+      "this is the data of Kubernetes, so the revision was raised and marked as compacted: its "
+      "clients then drop their caches. A member that etcdutl restores needs --bump-revision=" +
+          std::to_string(bumped_->value() - last_row_.value()) +
+          " --mark-compacted. To keep the revisions, restore all members with --bump-revision=0",
+      {{"new-revision", bumped_->value()}});
+}
 
 void Import::warn_of_leases() const {
   if (missing_.keys().empty()) return;

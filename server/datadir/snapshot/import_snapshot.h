@@ -24,6 +24,9 @@ namespace quorate::datadir {
 // seconds.
 inline constexpr std::int64_t kRegrantedTtl = 60;
 
+// More revisions than a cluster writes between two backups.
+inline constexpr std::int64_t kKubernetesBump = 1'000'000'000;
+
 class KeptRows;
 class UnversionedState;
 
@@ -56,8 +59,9 @@ struct SnapshotImport {
   // as it is in the snapshot.
   std::optional<Revision> at{};
   // Raise the revision by this amount, and mark all earlier revisions as compacted. This protects
-  // clients that have seen newer revisions than the snapshot's.
-  std::int64_t revisions_skipped = 0;
+  // clients that have seen newer revisions than the snapshot's. Without a value, only the data of
+  // Kubernetes is raised, by kKubernetesBump.
+  std::optional<std::int64_t> revisions_skipped{};
   // Called periodically with the bytes done and the total. Returning false stops the import and
   // removes its files.
   std::function<bool(std::uint64_t done, std::uint64_t whole)> progress{};
@@ -70,8 +74,9 @@ struct SnapshotImport {
 };
 
 // Restores leases, users, roles and alarms too. The members are those of the new cluster. The
-// directory appears complete and durable, or not at all. Only with `later` does memory use grow
-// with the number of keys. Logs a warning for each result that may surprise the operator.
+// directory appears complete and durable, or not at all. Memory use grows with the number of
+// keys only with `later`, and by a hash for each object of Kubernetes. Logs a warning for each
+// result that may surprise the operator.
 Status import_snapshot(const SnapshotImport& import, const Clock& clock, const Log& log);
 
 }  // namespace quorate::datadir

@@ -167,6 +167,11 @@ class Uploads(BucketCase):
         self.succeeds(*restore)
         self.assertEqual(os.listdir(volume), ["member"])
 
+    def test_a_restore_raises_the_revision_of_kubernetes(self):
+        revision = self.single(*self.flags).put("compact_rev_key", "1")
+        self.await_uploaded(revision)
+        self.assertEqual(revision_of(self.restored()), revision + 10**9)
+
     def test_a_restore_stops_at_a_time_or_a_revision(self):
         live = self.single(*self.flags)
         self.await_uploaded(1)

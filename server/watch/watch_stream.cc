@@ -48,16 +48,35 @@ WatchStream::~WatchStream() {
 
 // ---- Requests
 
-void WatchStream::create(const CreateRequest& request, const Status& permitted) {
-  if (has_failed_) return;
+std::optional<std::int64_t> WatchStream::create(const CreateRequest& request,
+                                                const Status& permitted) {
+  if (has_failed_) return std::nullopt;
   // An empty key is the smallest one.
   const std::string_view key = request.key.empty() ? std::string_view{"\0", 1} : request.key;
-  if (!permitted) return refuse(kNoWatch, grpc_text(permitted.error()));
-  if (is_empty(key, request.range_end)) return refuse(kNoWatch, kEmptyRange);
-  if (request.id != 0 && watchers_.contains(request.id)) return refuse(kNoWatch, kDuplicateId);
-  const std::int64_t id = request.id == 0 ? free_id() : request.id;
-  respond(context_.revision, {.watch_id = id, .is_created = true});
-  add(request, id, key);
+  if (!permitted) {
+    refuse(kNoWatch, grpc_text(permitted.error()));
+  } else if (is_empty(key, request.range_end)) {
+    refuse(kNoWatch, kEmptyRange);
+  } else if (request.id != 0 && watchers_.contains(request.id)) {
+    refuse(kNoWatch, kDuplicateId);
+  } else {
+    const std::int64_t id = request.id == 0 ? free_id() : request.id;
+    respond(context_.revision, {.watch_id = id, .is_created = true});
+    add(request, id, key);
+    return id;
+  }
+  return std::nullopt;
+}
+
+bool WatchStream::is_ahead(std::int64_t id, Revision start) const {
+  if (has_failed_ || start <= context_.revision.next()) return false;
+  const auto at = watchers_.find(id);
+  return at != watchers_.end() && at->second->state != WatcherState::ended &&
+         at->second->cursor == start;
+}
+
+void WatchStream::end_ahead(std::int64_t id) {
+  end_compacted(*watchers_.at(id), context_.revision);
 }
 
 void WatchStream::add(const CreateRequest& request, std::int64_t id, std::string_view key) {

@@ -46,8 +46,13 @@ class WatchStream : public InStreams, public InReady {
 
   // ---- The client's side
 
-  // `permitted`: whether the caller may read the range. An error is sent to the client.
-  void create(const CreateRequest& request, const Status& permitted);
+  // `permitted`: whether the caller may read the range. An error is sent to the client. Returns the
+  // id of the watch, unless it was refused.
+  std::optional<std::int64_t> create(const CreateRequest& request, const Status& permitted);
+  // True if this watch still waits for `start`, and that is beyond the next revision.
+  [[nodiscard]] bool is_ahead(std::int64_t id, Revision start) const;
+  // Ends a watch as if the present revision were compacted. Requires: the watch is ahead.
+  void end_ahead(std::int64_t id);
   void cancel(std::int64_t id, std::string_view reason = {});
   // Cancels the watches whose range is refused. If that leaves none, the stream fails instead:
   // etcd's Go client reports the error of a stream, but not the reason for a cancellation.

@@ -10,6 +10,8 @@
 
 #include "server/auth/errors.h"
 #include "server/auth/grace_period.h"
+#include "server/replica/base/errors.h"
+#include "server/replica/base/restored_term.h"
 #include "server/v3/large/event_memory.h"
 #include "server/v3/rpc/audit.h"
 #include "server/v3/rpc/caller.h"
@@ -96,10 +98,29 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
     const std::size_t bytes = kWatchBytes + request.key.size() + request.range_end.size();
     watch_bytes_ += bytes;
     largest_watch_bytes_ = std::max(largest_watch_bytes_, bytes);
-    stream_->create(request, permitted);
+    const auto id = stream_->create(request, permitted);
+    if (id && stream_->is_ahead(*id, request.start) && is_after_restore()) {
+      confirm_ahead(*id, request.start);
+    }
   }
   void ask(const watch::CancelRequest& request) { stream_->cancel(request.id); }
   void ask(const watch::ProgressRequest& /*request*/) { stream_->ask_progress(); }
+
+  [[nodiscard]] bool is_after_restore() const {
+    return replica::is_recently_restored(services_.replica.node().term(),
+                                         std::chrono::system_clock::now());
+  }
+  // After a restore, a client resumes its watch at a revision of the lost history, and would miss
+  // all changes up to there. But the client may also come from a member that is ahead of this one.
+  // A read index tells the two apart.
+  void confirm_ahead(std::int64_t id, Revision start) {
+    services_.replica.reads().confirm(
+        [self = boost::intrusive_ptr<Watching>{this}, id, start](const Status& status) {
+          if (self->stream_ == nullptr || !self->stream_->is_ahead(id, start)) return;
+          if (status) return self->stream_->end_ahead(id);
+          if (status.error() == replica::timed_out()) self->confirm_ahead(id, start);
+        });
+  }
 
   // Pauses the watches that lack the permission. Each range has a grace period of its own.
   void check_again() {

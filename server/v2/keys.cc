@@ -8,6 +8,7 @@
 #include "common/json/writer.h"
 #include "server/http/text_handler.h"
 #include "server/replica/base/errors.h"
+#include "server/replica/base/restored_term.h"
 #include "server/v2/body_call.h"
 #include "server/v2/form.h"
 #include "server/v2/guests.h"
@@ -189,12 +190,31 @@ class KeyCall final : public BodyCall {
 
   void watch(const Visitor& visitor) {
     if (!exchange().is_open()) return;  // the client left while its password was checked
+    if (is_ahead_after_restore()) return confirm_ahead();
     watch_ =
         new KeyWatch{context(), exchange(), [this, visitor] { return permission_of(visitor); }};
     watch_->start({.key = request_.command.key,
                    .is_recursive = request_.command.is_recursive,
                    .is_stream = request_.is_stream,
                    .since = request_.since});
+  }
+
+  [[nodiscard]] bool is_ahead_after_restore() {
+    return request_.since > context().v2_store().index().next() &&
+           replica::is_recently_restored(context().replica.node().term(), context().clock.wall());
+  }
+
+  // The index is from the history that the restore has lost, unless this member only lags. The
+  // users may change while it catches up.
+  void confirm_ahead() {
+    context().replica.reads().confirm([this, self = Ptr{this}](const Status& confirmed) {
+      if (!exchange().is_open()) return;
+      if (!confirmed) return fail(confirmed.error().message);
+      if (!is_ahead_after_restore()) return check_login();
+      respond(context(), exchange(),
+              {FailureCode::history_cleared, "the requested index is from before a restore",
+               context().v2_store().index()});
+    });
   }
 
   void finish_with(const Result<replica::V2Outcome>& result) {

@@ -104,7 +104,7 @@ test(
   timeout : 120,
   kwargs : schedule.get('explorer', {}),
 )
-foreach start : ['voters', 'learner', 'founding', 'plain']
+foreach start : ['voters', 'learner', 'founding', 'plain', 'restored']
   name = 'explorer_' + start
   test(
     name,

@@ -3,8 +3,6 @@
 #include <limits>
 #include <utility>
 
-#include "server/mvcc/range_scan.h"
-
 namespace quorate::mvcc {
 namespace {
 
@@ -14,10 +12,6 @@ bool is_within(Revision revision, Revision least, Revision most) {
 }
 
 }  // namespace
-
-bool needs_arranging(const RangeOp& op) {
-  return needs_all_rows(op) || op.target != SortTarget::key;
-}
 
 // As in etcd, a target other than the key sorts in ascending order if no order is given.
 Arranger::Arranger(const RangeOp& op)

@@ -9,9 +9,6 @@
 
 namespace quorate::mvcc {
 
-// False if a RangeScan finds the rows of the response in their order.
-[[nodiscard]] bool needs_arranging(const RangeOp& op);
-
 // Add all rows in the order of the scan, then take those of the response. Thread: main.
 class Arranger {
  public:

@@ -20,11 +20,6 @@ bool is_filtered(const RangeOp& op) {
          op.max_create != Revision{};
 }
 
-// In key order and without filters, the walk can stop at the limit.
-bool is_key_ordered(const RangeOp& op) {
-  return op.order == SortOrder::none || op.target == SortTarget::key;
-}
-
 // One extra row shows whether the range has more than the limit.
 std::int64_t one_more(std::int64_t limit) {
   return std::min(limit, std::numeric_limits<std::int64_t>::max() - 1) + 1;
@@ -32,8 +27,10 @@ std::int64_t one_more(std::int64_t limit) {
 
 }  // namespace
 
+// Another target than the key sorts even without an order. etcd then applies the limit first, and
+// returns the wrong keys. A range changes nothing, so the members still store the same data.
 bool needs_all_rows(const RangeOp& op) {
-  return is_filtered(op) || !is_key_ordered(op);
+  return is_filtered(op) || op.target != SortTarget::key;
 }
 
 RangeScan::RangeScan(const RangeOp& op, Revision at)

@@ -51,7 +51,7 @@ std::optional<Located> locate(const Store& store, const RangeOp& op, Revision at
 
 std::optional<ShortRead> read_short(const Store& store, const RangeOp& op, Revision newest,
                                     const ReadResident& resident) {
-  if (needs_all_rows(op) || op.target != SortTarget::key || op.at > newest) return std::nullopt;
+  if (needs_all_rows(op) || op.at > newest) return std::nullopt;
   auto located = locate(store, op, op.at > Revision{} ? op.at : newest);
   if (!located) return std::nullopt;
   std::vector<RowPtr>& rows = located->read.rows;

@@ -27,7 +27,7 @@ RangeRead::RangeRead(const ReadContext& context, RangeQuery query, RangeConsumer
       consumer_{&consumer},
       keys_per_slice_{kKeysOfFirstSlice} {
   query_.op.range = mvcc::KeyRange::of(query_.key, query_.range_end);
-  if (needs_arranging(query_.op)) arranger_ = std::make_unique<mvcc::Arranger>(query_.op);
+  if (needs_all_rows(query_.op)) arranger_ = std::make_unique<mvcc::Arranger>(query_.op);
 }
 
 // True if the index alone can serve the read. It has everything but the values.

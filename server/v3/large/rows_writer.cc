@@ -5,6 +5,7 @@
 
 #include "common/ensure.h"
 #include "common/wire.h"
+#include "server/mvcc/range_scan.h"
 #include "server/replica/apply/translate.h"
 #include "server/v3/rpc/respond.h"
 
@@ -50,7 +51,7 @@ void RowsWriter::add_list(const etcdserverpb::RangeRequest& request,
   if (outcome.rows.empty()) return;
   List list{outcome.rows, etcdserverpb::RangeResponse::kKvsFieldNumber,
             request.keys_only() ? Values::without : Values::with};
-  if (mvcc::needs_arranging(replica::to_op(request))) {
+  if (mvcc::needs_all_rows(replica::to_op(request))) {
     list.arranged = &request;
   } else if (request.limit() > 0 && std::ssize(outcome.rows) > request.limit()) {
     list.numbers = list.numbers.first(static_cast<std::size_t>(request.limit()));

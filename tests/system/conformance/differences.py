@@ -514,6 +514,14 @@ WEB_PAGES = [
            etcd=ABSENT),
 ]
 
+# ---- Wrong results of etcd
+
+WRONG_RESULTS = [
+    Accepted(f"kv_range/KV/Range *limit=*sort_order=NONE, sort_target={target}",
+             "messages[0].kvs*", "without an order, etcd applies the limit before it sorts")
+    for target in ("VERSION", "CREATE", "MOD", "VALUE")
+]
+
 # ---- Texts for people
 
 PAGES = [
@@ -532,5 +540,6 @@ DIFFERENCES = [
     *GATEWAY,
     *HTTP1,
     *WEB_PAGES,
+    *WRONG_RESULTS,
     *PAGES,
 ]

@@ -48,6 +48,26 @@ def ranges(server):
         expect(f"a stream with {fields}", refused[0], "UNIMPLEMENTED")
 
 
+@shows("RangeRequest. limit sort_target")
+def limit_after_sorting(server):
+    """By each target, the last key by name comes first."""
+    for times, name in enumerate(b"dcba", 1):
+        for _ in range(times):
+            server.put(b"s/%c" % name, b"%d" % times)
+
+    def range_beside_put(server, request):
+        ops = [{"request_put": {"key": b"other"}}, {"request_range": request}]
+        return server.call("KV/Txn", success=ops)["responses"][1]["response_range"]
+
+    for read in (range_by_call, range_in_txn, range_beside_put, range_as_stream):
+        for target in ("CREATE", "MOD", "VERSION", "VALUE"):
+            found = read(server, {"key": b"s/", "range_end": b"s0", "sort_target": target,
+                                  "limit": 2})
+            expect(f"{read.__name__} by {target}",
+                   ([kv["key"] for kv in found["kvs"]], found.get("more"), found["count"]),
+                   ([b"s/d", b"s/c"], True, 4))
+
+
 @shows("PutRequest. key value lease prev_kv ignore_value ignore_lease", "LeaseGrantRequest. ID TTL",
        "LeaseTimeToLiveRequest. ID keys", "LeaseKeepAliveRequest. ID", "LeaseRevokeRequest. ID")
 def puts_and_leases(server):

@@ -125,7 +125,9 @@ bool has_nested(const etcdserverpb::TxnRequest& request) {
          std::ranges::any_of(request.failure(), is_txn);
 }
 
+// Only a range can ask for stale data. etcd also serves comparisons alone from its local state.
 bool is_serializable(const etcdserverpb::TxnRequest& request) {
+  if (request.success().empty() && request.failure().empty()) return false;
   return all_ranges(request, [](const auto& range) { return range.serializable(); });
 }
 

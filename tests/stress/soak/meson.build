@@ -16,7 +16,7 @@ foreach bug : [
   'ready_without_reads', 'healthy_without_member', 'restore_without_v2', 'restore_without_auth',
   'unaudited_deletes', 'steady_growth', 'abort_at_stop', 'refusing_endpoint', 'dropped_renewals',
   'healthy_without_reserve', 'stuck_joiner', 'starved_driver', 'restore_without_wal',
-  'lost_directory_archive', 'gap_without_cause',
+  'lost_directory_archive', 'gap_without_cause', 'stale_comparison',
 ]
   test(
     'soak_finds_' + bug,

@@ -74,6 +74,17 @@ def stale_read(deployment: Deployment) -> None:
 
 
 @found_by("linearizability")
+def stale_comparison(deployment: Deployment) -> None:
+    def lie(call: Callable[[str, Json], Json], method: str, request: Json) -> Json:
+        if method == "KV/Txn" and "success" not in request:
+            stale = {"request_range": {"key": b"elsewhere", "serializable": True}}
+            request = {**request, "success": [stale]}
+        return call(method, request)
+    _relay(Grpc, "call", lie)
+    _cut_off_replica(deployment)
+
+
+@found_by("linearizability")
 def stale_v2_read(deployment: Deployment) -> None:
     _rewrite_paths("quorum=true", "quorum=false")
     _cut_off_replica(deployment)

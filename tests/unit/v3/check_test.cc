@@ -65,6 +65,9 @@ TEST_CASE("operations are counted in the longest list, and nested lists share th
 TEST_CASE("a transaction reads only when both its branches do") {
   TxnRequest request;
   CHECK(is_read_only(request));
+  CHECK_FALSE(is_serializable(request));
+  request.add_compare();
+  CHECK_FALSE(is_serializable(request));
   auto* range = request.add_success()->mutable_request_range();
   CHECK(is_read_only(request));
   CHECK_FALSE(is_serializable(request));

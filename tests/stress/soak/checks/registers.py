@@ -56,6 +56,18 @@ class RegisterCheck:
         require(revision >= floor, f"{source} reads at revision {revision}, after {floor} was seen")
         self._defer(revision, check)
 
+    def compare(self, source: str, key: str, floor: int, revision: int, if_revision: int,
+                has_held: bool) -> None:
+        """A transaction has only compared the key's last change with `if_revision`."""
+        def check() -> None:
+            found = self._history.version(key, revision)
+            require(found is None or has_held == (found.revision == if_revision),
+                    f"{source} gets {has_held} for {key} = {if_revision} at revision {revision}, "
+                    f"but the history has {found}")
+            self._count("comparisons")
+        require(revision >= floor, f"{source} compares at revision {revision}, after {floor}")
+        self._defer(revision, check)
+
     def acknowledge(self, write: Write, revision: int) -> None:
         def check() -> None:
             require(write.applied_at == revision or self._history.lacks(revision),

@@ -20,6 +20,10 @@ def unique_value(rng: random.Random, size: int = 0) -> bytes:
     return f"{next(_numbers)}:{rng.randbytes(size // 2).hex()}".encode()
 
 
+def unchanged(key: str, revision: int) -> Json:
+    return {"key": key.encode(), "target": "MOD", "result": "EQUAL", "mod_revision": revision}
+
+
 class RegisterClient(Client):
     value_bytes = 0  # random
     has_transactions = True
@@ -37,6 +41,15 @@ class RegisterClient(Client):
             self.checks.registers.read(str(connection), key, floor, revision, found)
             if choice < 0.65:
                 self._write(connection, key, if_revision=found.revision)
+            elif choice < 0.8 and self.has_transactions:
+                self._compare(connection, key, found.revision)
+
+    def _compare(self, connection: Connection, key: str, if_revision: int) -> None:
+        """A transaction without requests asks whether the key is still unchanged."""
+        floor = self.checks.history.floor
+        response = connection.call("KV/Txn", {"compare": [unchanged(key, if_revision)]})
+        self.checks.registers.compare(str(connection), key, floor, response["header"]["revision"],
+                                      if_revision, response.get("succeeded", False))
 
     def _write(self, connection: Connection, key: str, deleted: str | None = None,
                if_revision: int | None = None) -> None:
@@ -65,8 +78,7 @@ class RegisterClient(Client):
         if write.deleted is not None:
             request["success"].append({"request_delete_range": {"key": write.deleted.encode()}})
         if write.if_revision is not None:
-            request["compare"] = [{"key": put["key"], "target": "MOD", "result": "EQUAL",
-                                   "mod_revision": write.if_revision}]
+            request["compare"] = [unchanged(write.key, write.if_revision)]
         response = connection.call("KV/Txn", request)
         revision = response["header"]["revision"]
         if write.deleted and response["responses"][1]["response_delete_range"].get("deleted"):

@@ -53,10 +53,10 @@ void maintenance_alarm(Services& services, const CallPtr& call, std::string_view
   if (!parse_or_fail(message, *call, request)) return;
   // etcd sends this request through the log. A linearizable read is enough.
   if (request.action() == etcdserverpb::AlarmRequest::GET) {
-    if (!permit(services, *call, auth::Action::list_alarms)) return;
     return services.replica.reads().confirm(
         [&services, call, type = request.alarm()](Status status) {
           if (!status) return call->fail(status.error());
+          if (!permit(services, *call, auth::Action::list_alarms)) return;
           respond_with_alarms(services, *call, services.replica.state().alarms().list(type));
         });
   }

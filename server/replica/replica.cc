@@ -125,6 +125,7 @@ void Replica::tick() {
   quota_.tick();
   members_.tick();
   reads_.tick();
+  if (members_.contacts().misses_quorum()) leases_.require_confirmation();
   leases_.tick();
   v2_expiry_.tick();
   corruption_checker_.tick();

@@ -27,6 +27,8 @@ constexpr auto kExpiry = OwnChangeListener::Cause::lease_expiry;
 }  // namespace
 
 void LeaseCoordinator::tick() {
+  const bool has_rivals = core_.consensus.node().conf_state().voters.size() > 1;
+  if (has_rivals && expiry().is_primary() && was_stopped()) require_confirmation();
   running_at_ = core_.clock.now();
   wake();
 }
@@ -46,6 +48,7 @@ void LeaseCoordinator::term_began(Term term) {
   // that it no longer leads. An early election adds the timeout that it has saved, because the
   // evidence of that leader's end may be false.
   const int timeouts = node.was_elected_early() ? 3 : 2;
+  needs_confirmation_ = false;  // a majority has just taken the term's first entry
   expiry().promote(core_.clock.now(), timeouts * core_.config.election_timeout);
   wake();  // for the requests that have waited for this
 }
@@ -165,7 +168,6 @@ void LeaseCoordinator::renew(Renewal renewal) {
     renewals_.push_back(std::move(renewal));
     return;
   }
-  if (was_stopped()) return confirm_with_read_index(std::move(renewal));
   const auto renewed = expiry().renew(renewal.id, core_.clock.now());
   switch (renewed.state) {
     case lease::Renewal::State::unknown:
@@ -176,6 +178,9 @@ void LeaseCoordinator::renew(Renewal renewal) {
     case lease::Renewal::State::renewed:
       break;
   }
+  // Another leader may have revoked the lease. Only the response waits, so that a short outage
+  // does not let the lease expire.
+  if (needs_confirmation_ || was_stopped()) return confirm_with_read_index(std::move(renewal));
   ++core_.state.counters().leases_renewed;
   if (!renewed.must_clear_checkpoint) return renewal.done(renewed.ttl);
   // Clear the checkpoint, or the next leader would expire the lease too early.
@@ -195,6 +200,7 @@ void LeaseCoordinator::confirm_with_read_index(Renewal renewal) {
   core_.reads.confirm([this, renewal = std::move(renewal)](const Status& status) mutable {
     if (!status) return renewals_.push_back(std::move(renewal));  // the next tick tries again
     running_at_ = core_.clock.now();
+    needs_confirmation_ = false;
     const bool is_gone =
         expiry().is_primary() && !core_.state.leases().lease_table().find(renewal.id);
     if (is_gone) return renewal.done(std::int64_t{0});

@@ -35,6 +35,8 @@ class LeaseCoordinator {
   // Call when the first entry of a term is applied. All entries of earlier terms are applied then.
   void term_began(Term term);
   void leadership_lost();
+  // Call if another member may lead by now. Keep-alives then wait for the next read index.
+  void require_confirmation() { needs_confirmation_ = true; }
   // Call when the leader of a new term becomes known. It gets the open questions at once.
   void leader_changed();
   // Call right before the turn's proposals leave.
@@ -83,6 +85,7 @@ class LeaseCoordinator {
   std::deque<Renewal> renewals_;
   std::deque<LookUp> look_ups_;
   bool is_awake_ = false;
+  bool needs_confirmation_ = false;
   std::chrono::steady_clock::time_point running_at_;  // when this process was last seen running
   Index applied_;                                     // at the last check
   std::uint64_t applied_tick_ = 0;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "server/replica/core/consensus.h"
 
@@ -20,6 +21,17 @@ void Contacts::tick() {
       if (id != core_.config.id) members_.try_emplace(id, Heard{core_.ticks.now()});
     }
   }
+}
+
+bool Contacts::misses_quorum() const {
+  constexpr std::uint64_t kSilentTicksMax = 2;
+  if (members_.empty()) return false;
+  const std::vector<MemberId>& voters = core_.consensus.node().conf_state().voters;
+  const auto is_silent = [this](MemberId id) {
+    const auto found = members_.find(id);
+    return found != members_.end() && core_.ticks.now() - found->second.tick > kSilentTicksMax;
+  };
+  return 2 * std::ranges::count_if(voters, is_silent) >= std::ssize(voters);
 }
 
 // The voters get one election timeout to elect a successor, so that clients notice no failover.

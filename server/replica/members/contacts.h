@@ -25,6 +25,8 @@ class Contacts {
   }
   // Empty unless this member leads. The leader itself is left out.
   [[nodiscard]] membership::Contacts list() const;
+  // True if this member leads, but the last heartbeats have had no response from a majority.
+  [[nodiscard]] bool misses_quorum() const;
   // The leader that this member names to others; nobody while unknown. A learner holds no election,
   // so its Raft node keeps a dead leader for ever. This function gives that leader up.
   [[nodiscard]] MemberId leader() const;

@@ -1,4 +1,4 @@
-// Keep-alives at a leader that does not know the lease.
+// Keep-alives at a leader that does not know the lease, or may have been deposed.
 #include <doctest/doctest.h>
 
 #include "tests/unit/replica/three_members.h"
@@ -62,6 +62,29 @@ TEST_CASE("a leader that stood still asks the others before it renews a lease") 
     respond(member);
   }
   CHECK(*ttl == 10);
+}
+
+TEST_CASE("a leader whose heartbeats get no response confirms no keep-alive") {
+  HandMember member{one_of_three()};
+  lead_and_respond(member);
+  const auto granted = member.grant_lease(7, 10);
+  const auto exchange_heartbeats = [&] {
+    for (int i = 0; i < 5; ++i) {
+      member.tick();
+      member.run_without_backend();
+      respond(member);
+    }
+  };
+  exchange_heartbeats();
+  REQUIRE(granted->error() == "ok");
+  CHECK(*renew(member, 7) == 10);
+
+  member.tick(3);
+  const auto ttl = renew(member, 7);
+  CHECK(*ttl == -1);
+  exchange_heartbeats();
+  CHECK(*ttl == 10);
+  CHECK(*renew(member, 7) == 10);
 }
 
 TEST_CASE("a deposed leader does not call a lease expired that its successor has granted") {

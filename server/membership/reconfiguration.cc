@@ -32,17 +32,17 @@ Voters voters_without(const Members& members, MemberId id, const std::set<Member
   return voters;
 }
 
-// etcd declares this error as FAILED_PRECONDITION but sends it as UNKNOWN, which clients expect.
-Error not_enough_started() {
-  return {Code::unknown, "etcdserver: re-configuration failed due to not enough started members"};
-}
-
 Status need_quorum(const Voters& voters) {
   if (voters.has_quorum()) return {};
   return not_enough_started();
 }
 
 }  // namespace
+
+// etcd declares this error as FAILED_PRECONDITION but sends it as UNKNOWN, which clients expect.
+Error not_enough_started() {
+  return {Code::unknown, "etcdserver: re-configuration failed due to not enough started members"};
+}
 
 Status may_add_voter(const Members& members) {
   Voters voters = voters_without(members, MemberId{});

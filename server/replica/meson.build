@@ -55,15 +55,15 @@ replica_lib = static_library(
   'storage/backend_gate.cc',
   'storage/held_appends.cc',
   # Members
-  'apply/cluster_keys.cc',
   'members/auto_promotion.cc',
+  'members/change_gate.cc',
   'members/contacts.cc',
   'members/leader_transfer.cc',
   'members/member_changes.cc',
   'members/publication.cc',
   'members/roll_call.cc',
   'members/start_guard.cc',
-  'propose/member_update.cc',
+  'members/voter_check.cc',
   # Compaction and hashes
   'corrupt/corruption_checker.cc',
   'corrupt/hash_tally.cc',
@@ -75,6 +75,7 @@ replica_lib = static_library(
   'storage/history_walk.cc',
   'storage/size_compaction.cc',
   # The rest
+  'apply/cluster_keys.cc',
   'apply/conf_state_json.cc',
   'apply/plain_passwords.cc',
   'apply/revocation.cc',
@@ -83,6 +84,7 @@ replica_lib = static_library(
   'core/quota.cc',
   'core/snapshot_installer.cc',
   'v2_expiry.cc',
+  'propose/member_update.cc',
   override_options : get_option('unity_size') < 1000 ? ['unity_size=9'] : [],  # 1000: scripts/tidy
   cpp_args : hot_args + coverage_args,
   include_directories : root_inc,

@@ -163,6 +163,7 @@ void Replica::flush() {
   leader_transfer_.end_turn();
   leases_.end_turn();
   if (proposer_.has_due_batch()) proposer_.propose_batch();
+  members_.end_turn();
   reads_.end_turn();
   publication_.end_turn();
   hasher_.end_turn();

@@ -61,6 +61,13 @@ class Lifecycle {
   bool is_halted_ = false;
 };
 
+// Where a conf change that has reached the leader comes from.
+struct ChangeOrigin {
+  MemberId member;
+  bool is_pinned = false;     // see propose/pin.h
+  bool waives_check = false;  // see propose/change_refusal.h
+};
+
 // The requests to change the members that wait on this member. members/ implements it.
 class MemberRequests {
  public:
@@ -72,6 +79,9 @@ class MemberRequests {
   [[nodiscard]] virtual bool is_awaited(RequestId id) const = 0;
   // The change with this id was applied or refused; nothing happens if nobody waits for it here.
   virtual void respond(RequestId id, const Status& status) = 0;
+  // Takes a serialized raftpb.ConfChange, to append it in this term or never. Requires: this member
+  // is the leader.
+  virtual void submit(SharedBytes change, const ChangeOrigin& origin) = 0;
 };
 
 // The replica owns everything referenced here. The parts call each other in circles, so some of

@@ -13,6 +13,7 @@
 #include "server/replica/core/backend_flusher.h"
 #include "server/replica/core/consensus.h"
 #include "server/replica/core/quota.h"
+#include "server/replica/propose/change_refusal.h"
 #include "server/replica/propose/dialect.h"
 #include "server/replica/propose/member_update.h"
 #include "server/replica/propose/pin.h"
@@ -31,13 +32,16 @@ bool can_decode(const raft::Entry& entry) {
   return decode_change(entry, change);
 }
 
-// Call right before Raft gets the proposals.
-template <class Proposal>
-void correct_member_updates(std::vector<Proposal>& proposals, const raft::Node& node) {
-  for (Proposal& each : proposals) {
-    if (each.type != raft::EntryType::conf_change) continue;
-    each.data = with_learner_flag(std::move(each.data), node.conf_state());
+std::vector<SharedBytes> take_changes(std::vector<raft::Proposal>& proposals) {
+  const auto is_change = [](const raft::Proposal& each) {
+    return each.type == raft::EntryType::conf_change;
+  };
+  std::vector<SharedBytes> changes;
+  for (const raft::Proposal& each : proposals) {
+    if (is_change(each)) changes.push_back(each.data);
   }
+  if (!changes.empty()) std::erase_if(proposals, is_change);
+  return changes;
 }
 
 // So the times in the log come from one clock in each term, whichever member a client has asked.
@@ -59,7 +63,11 @@ std::vector<raft::Proposal> for_raft(const std::vector<OwnProposal>& own, const 
   std::vector<raft::Proposal> proposals;
   proposals.reserve(own.size());
   for (const OwnProposal& each : own) proposals.push_back(each.proposal);
-  correct_member_updates(proposals, node);
+  // The leader corrects an update again, unless it is an etcd.
+  for (raft::Proposal& each : proposals) {
+    if (each.type != raft::EntryType::conf_change) continue;
+    each.data = with_learner_flag(std::move(each.data), node.conf_state());
+  }
   return proposals;
 }
 
@@ -303,14 +311,28 @@ void Proposer::send(std::vector<OwnProposal> batch) {
   for (const OwnProposal& each : batch) ids.push_back(each.id);
   const std::uint64_t number = sent_.add(node.term(), route, std::move(batch), core_.ticks.now());
   if (route == Route::pinned) return send_pinned(number, std::move(proposals));
-  if (core_.consensus.propose(std::move(proposals))) return;
+  if (route == Route::own_log) {
+    if (append(std::move(proposals), {node.id()})) return;
+  } else if (core_.consensus.propose(std::move(proposals))) {
+    return;
+  }
   for (const RequestId id : ids) fail(id, proposal_dropped());
+}
+
+// Conf changes wait for the leader's check. Returns false if all proposals were dropped.
+// Requires: this member is the leader.
+bool Proposer::append(std::vector<raft::Proposal> proposals, const ChangeOrigin& origin) {
+  std::vector<SharedBytes> changes = take_changes(proposals);
+  if (!proposals.empty() && !core_.consensus.propose(std::move(proposals))) return false;
+  for (SharedBytes& change : changes) parts_.members.submit(std::move(change), origin);
+  return true;
 }
 
 void Proposer::send_pinned(std::uint64_t number, std::vector<raft::Proposal> proposals) {
   const raft::Node& node = core_.consensus.node();
   raft::Message message{.type = raft::MessageType::propose, .to = node.leader(), .from = node.id()};
   set_pin(message, {node.term(), process_, number, sent_.oldest_number()});
+  if (!core_.config.strict_reconfig_check) waive_check(message);
   message.entries.reserve(proposals.size());
   for (raft::Proposal& each : proposals) {
     message.entries.push_back({.type = each.type, .data = std::move(each.data)});
@@ -353,6 +375,11 @@ bool Proposer::may_take_forwarded() const {
 }
 
 void Proposer::take_forwarded(raft::Message message) {
+  if (const auto refusal = refusal_in(message)) {
+    core_.log.warn("the leader rejected a membership change; see its server log",
+                   {{"leader-member-id", to_hex(message.from)}, {"error", refusal->error.message}});
+    return parts_.members.respond(refusal->id, refusal->error);
+  }
   // Once committed, such an entry would stop every member, and again at each start.
   const auto is_unknown = [](const raft::Entry& entry) { return !can_decode(entry); };
   if (std::erase_if(message.entries, is_unknown) > 0) {
@@ -372,19 +399,19 @@ void Proposer::propose_held() {
 
 void Proposer::propose_forwarded(raft::Message message) {
   const raft::Node& node = core_.consensus.node();
-  if (node.role() == raft::Role::leader) {
-    correct_member_updates(message.entries, node);
-    replace_times(message.entries, core_.clock.wall());
-  }
   const std::optional<Pin> pin = pin_of(message);
-  if (!pin) return core_.consensus.step(raft::Received{std::move(message)});
-  if (message.to != core_.config.id || !is_leader_of(pin->term, node)) return;
-  if (!taken_.take(message.from, *pin)) return;
+  if (!pin && node.role() != raft::Role::leader) {
+    return core_.consensus.step(raft::Received{std::move(message)});  // which passes it on
+  }
+  if (message.to != core_.config.id || message.from == core_.config.id) return;
+  if (pin && (!is_leader_of(pin->term, node) || !taken_.take(message.from, *pin))) return;
+  replace_times(message.entries, core_.clock.wall());
   std::vector<raft::Proposal> proposals;
   proposals.reserve(message.entries.size());
   for (raft::Entry& entry : message.entries)
     proposals.push_back({entry.type, std::move(entry.data)});
-  if (!core_.consensus.propose(std::move(proposals))) taken_.give_back(message.from, *pin);
+  const ChangeOrigin origin{message.from, pin.has_value(), waives_check(message)};
+  if (!append(std::move(proposals), origin) && pin) taken_.give_back(message.from, *pin);
 }
 
 }  // namespace quorate::replica

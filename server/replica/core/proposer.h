@@ -94,7 +94,7 @@ class Proposer {
   void propose_change(RequestId id, std::string change, Repeat repeat);
   // True if a proposal made now goes to Raft in this turn.
   [[nodiscard]] bool may_propose() const;
-  // Takes the proposals that another member has forwarded.
+  // Takes the proposals that another member has forwarded, or the leader's refusal of a change.
   void take_forwarded(raft::Message message);
   // Removes and returns the command of a committed entry, if its caller waits here.
   [[nodiscard]] std::optional<PendingCommands::Entry> take_pending(const SharedBytes& data);
@@ -124,6 +124,7 @@ class Proposer {
   void enqueue(RequestId id, raft::Proposal proposal, Repeat repeat);
   void propose_if_full();
   void send(std::vector<OwnProposal> batch);
+  [[nodiscard]] bool append(std::vector<raft::Proposal> proposals, const ChangeOrigin& origin);
   void send_pinned(std::uint64_t number, std::vector<raft::Proposal> proposals);
   void settle_sent();
   void resend();

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "common/text/hex.h"
 #include "proto/raft.pb.h"
 #include "server/membership/ids.h"
 #include "server/membership/member_json.h"
@@ -11,6 +10,8 @@
 #include "server/replica/core/consensus.h"
 #include "server/replica/core/proposer.h"
 #include "server/replica/members/auto_promotion.h"
+#include "server/replica/members/change_gate.h"
+#include "server/replica/members/voter_check.h"
 #include "server/replica/propose/dialect.h"
 
 namespace quorate::replica {
@@ -44,7 +45,8 @@ MemberChanges::Done again_if_lost(MemberChanges::Done done, Again again) {
 MemberChanges::MemberChanges(const Core& core, PeerPort& peers)
     : core_{core},
       peers_{peers},
-      roll_call_{core, peers},
+      voter_check_{std::make_unique<VoterCheck>(core, peers)},
+      gate_{std::make_unique<ChangeGate>(core, *voter_check_, *this)},
       auto_promotion_{std::make_unique<AutoPromotion>(core, peers, *this)} {}
 
 MemberChanges::~MemberChanges() = default;
@@ -75,15 +77,10 @@ void MemberChanges::add(const std::vector<Url>& peer_urls, membership::MemberKin
 }
 
 void MemberChanges::add_voter(RequestId call, const membership::Member& member, Done done) {
-  if (core_.config.strict_reconfig_check) {
-    if (Status status = membership::may_add_voter(members()); !status) return done(status.error());
-  }
-  propose_if_healthy(
-      call, make_change(raftpb::ConfChangeAddNode, {member, false}),
-      [this](const auto& present) { return membership::has_all_voters(members(), present); },
-      again_if_lost(std::move(done), [this, call, member](Done waiting) {
-        add_voter(call, member, std::move(waiting));
-      }));
+  done = again_if_lost(std::move(done), [this, call, member](Done waiting) {
+    add_voter(call, member, std::move(waiting));
+  });
+  propose_if_safe(call, make_change(raftpb::ConfChangeAddNode, {member, false}), std::move(done));
 }
 
 void MemberChanges::remove(MemberId id, Done done) {
@@ -94,25 +91,12 @@ void MemberChanges::remove(MemberId id, Done done) {
 }
 
 void MemberChanges::remove(RequestId call, MemberId id, Done done) {
-  if (core_.config.strict_reconfig_check) {
-    if (Status status = membership::may_remove(members(), id); !status) {
-      return done(status.error());
-    }
-  }
   raftpb::ConfChange change;
   change.set_type(raftpb::ConfChangeRemoveNode);
   change.set_node_id(id.value());
   done = again_if_lost(std::move(done),
                        [this, call, id](Done waiting) { remove(call, id, std::move(waiting)); });
-  const auto* const known = members().find(id);
-  if (known == nullptr || known->is_learner)
-    return propose(call, std::move(change), std::move(done), Repeat::never);
-  propose_if_healthy(
-      call, std::move(change),
-      [this, id](const auto& present) {
-        return membership::has_quorum_without(members(), id, present);
-      },
-      std::move(done));
+  propose_if_safe(call, change, std::move(done));
 }
 
 void MemberChanges::update(MemberId id, std::vector<std::string> peer_urls, Done done) {
@@ -138,21 +122,11 @@ void MemberChanges::promote(MemberId id, Done done) {
     ++(all ? counters.promotions : counters.failed_promotions[all.error().message]);
     done(std::move(all));
   };
-  Status status = check_in_sync(id);
-  if (status && core_.config.strict_reconfig_check) status = membership::may_promote(members());
-  if (!status) return done(status.error());
+  if (const Status status = check_in_sync(id); !status) return done(status.error());
   membership::Member member;
   member.id = id;
-  raftpb::ConfChange change = make_change(raftpb::ConfChangeAddNode, {member, true});
-  const auto* const known = members().find(id);
-  if (known == nullptr || !known->is_learner)
-    return propose(call.id(), std::move(change), std::move(done), Repeat::never);
-  propose_if_healthy(
-      call.id(), std::move(change),
-      [this, id](const auto& present) {
-        return membership::has_quorum_with(members(), id, present);
-      },
-      std::move(done));
+  propose_if_safe(call.id(), make_change(raftpb::ConfChangeAddNode, {member, true}),
+                  std::move(done));
 }
 
 // Only the leader knows how much of the log a learner has.
@@ -178,37 +152,16 @@ Status MemberChanges::check_in_sync(MemberId id) const {
   return membership::is_in_sync(*learner, own);
 }
 
-void MemberChanges::propose_if_healthy(RequestId call, raftpb::ConfChange change,
-                                       RollCall::IsEnough is_safe, Done done) {
-  if (!core_.config.strict_reconfig_check)
-    return propose(call, std::move(change), std::move(done), Repeat::never);
+// The leader checks again, unless it is an etcd. This check also works without a leader.
+void MemberChanges::propose_if_safe(RequestId call, const raftpb::ConfChange& change, Done done) {
   if (pending_.size() >= kChangesMax) return done(too_many_requests());
   pending_.add(call, call, std::move(done), core_.ticks.deadline());
-  std::vector<MemberId> all;
-  for (const auto& member : members().list()) all.push_back(member.id);
-  auto decide = [this, call, is_safe, change = std::move(change)](const auto& present) mutable {
+  voter_check_->begin(change, [this, call, change](const Status& status) {
     Done waiting = pending_.take(call);
     if (!waiting) return;
-    // Removing a member that does not respond cannot cost the quorum.
-    const bool removes_absent = change.type() == raftpb::ConfChangeRemoveNode &&
-                                !present.contains(MemberId{change.node_id()});
-    if (!removes_absent && !is_safe(present)) return refuse_unhealthy(present, std::move(waiting));
-    propose(call, std::move(change), std::move(waiting), Repeat::never);
-  };
-  roll_call_.begin(all, std::move(is_safe), std::move(decide));
-}
-
-// Clients compare the error's text with etcd's, so only the server log can say more.
-void MemberChanges::refuse_unhealthy(const RollCall::Present& present, Done done) const {
-  std::vector<std::string> absent;
-  for (const auto& member : members().list()) {
-    if (!present.contains(member.id)) absent.push_back(to_hex(member.id));
-  }
-  core_.log.warn(
-      "rejected a membership change that could cause loss of quorum; first start or remove the "
-      "members that do not respond",
-      {{"not-responding", absent}});
-  done(unhealthy());
+    if (!status) return waiting(status.error());
+    propose(call, change, std::move(waiting), Repeat::never);
+  });
 }
 
 void MemberChanges::propose(RequestId call, raftpb::ConfChange change, Done done, Repeat repeat) {
@@ -231,9 +184,17 @@ void MemberChanges::respond(RequestId id, const Status& status) {
   done(members().list());
 }
 
+void MemberChanges::submit(SharedBytes change, const ChangeOrigin& origin) {
+  gate_->add(std::move(change), origin);
+}
+
+void MemberChanges::end_turn() {
+  gate_->end_turn();
+}
+
 void MemberChanges::tick() {
   contacts_.tick();
-  roll_call_.tick();
+  voter_check_->tick();
   pending_.expire(core_.ticks.now(), timed_out());
   auto_promotion_->tick();
 }

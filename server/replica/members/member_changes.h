@@ -1,6 +1,6 @@
 // Membership changes that are requested on this member. The checks that etcd makes before it
-// proposes a change are made here, in etcd's order. The other checks run when the change is
-// applied.
+// proposes a change are made here, in etcd's order. The leader repeats the check of the voters
+// (change_gate.h). The other checks run when the change is applied.
 #pragma once
 
 #include <memory>
@@ -12,7 +12,6 @@
 #include "server/replica/core/core.h"
 #include "server/replica/members/contacts.h"
 #include "server/replica/members/pending_changes.h"
-#include "server/replica/members/roll_call.h"
 #include "server/replica/propose/proposal_queue.h"
 
 namespace raftpb {
@@ -22,6 +21,8 @@ class ConfChange;
 namespace quorate::replica {
 
 class AutoPromotion;
+class ChangeGate;
+class VoterCheck;
 
 // Thread: main.
 class MemberChanges final : public MemberRequests {
@@ -46,10 +47,13 @@ class MemberChanges final : public MemberRequests {
   [[nodiscard]] RequestId withdraw(RequestId call) override;
   [[nodiscard]] bool is_awaited(RequestId id) const override { return pending_.contains(id); }
   void respond(RequestId id, const Status& status) override;
+  void submit(SharedBytes change, const ChangeOrigin& origin) override;
   [[nodiscard]] bool is_busy() const { return pending_.size() > 0; }
   [[nodiscard]] Contacts& contacts() { return contacts_; }
   [[nodiscard]] const Contacts& contacts() const { return contacts_; }
   void tick();
+  // Call after the turn's proposals have left.
+  void end_turn();
   void stop(const Error& error) { pending_.fail_all(error); }
 
  private:
@@ -57,10 +61,7 @@ class MemberChanges final : public MemberRequests {
   void remove(RequestId call, MemberId id, Done done);
   void ask_leader_to_promote(MemberId id, Done done);
   [[nodiscard]] Status check_in_sync(MemberId id) const;
-  // `is_safe` says whether the members that respond are enough for this change.
-  void propose_if_healthy(RequestId call, raftpb::ConfChange change, RollCall::IsEnough is_safe,
-                          Done done);
-  void refuse_unhealthy(const RollCall::Present& present, Done done) const;
+  void propose_if_safe(RequestId call, const raftpb::ConfChange& change, Done done);
   void propose(RequestId call, raftpb::ConfChange change, Done done,
                Repeat repeat = Repeat::if_lost);
   [[nodiscard]] const membership::Members& members() const { return core_.state.members(); }
@@ -68,8 +69,9 @@ class MemberChanges final : public MemberRequests {
   Core core_;
   PeerPort& peers_;
   Contacts contacts_{core_};
-  RollCall roll_call_;
   PendingChanges pending_;
+  std::unique_ptr<VoterCheck> voter_check_;
+  std::unique_ptr<ChangeGate> gate_;
   std::unique_ptr<AutoPromotion> auto_promotion_;
 };
 

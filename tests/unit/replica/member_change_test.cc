@@ -1,3 +1,4 @@
+#include <initializer_list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -80,6 +81,45 @@ void settle(HandMember& leader) {
   leader.run_without_backend();
   respond(leader);
 }
+
+// These members respond to the roll calls.
+void settle_with(HandMember& leader, std::initializer_list<std::uint64_t> present) {
+  for (const std::uint64_t id : present) {
+    if (!leader.peers.probes.contains(MemberId{id})) continue;
+    leader.peers.respond(id, std::optional{leader.replica->position()});
+  }
+  settle(leader);
+}
+
+// The leader of three voters that have started.
+struct LeaderOfThree {
+  LeaderOfThree() {
+    lead_and_respond(member);
+    for (const std::uint64_t id : {2, 3}) {
+      member.replica->receive(publication_of(member, MemberId{id}));
+    }
+    settle(member);
+  }
+  // Member 2 proposes as etcd does, without a pin.
+  void forward_addition(std::uint64_t id) {
+    membership::Member added;
+    added.id = MemberId{id};
+    added.peer_urls = {"http://new:" + std::to_string(id)};
+    raftpb::ConfChange change;
+    change.set_type(raftpb::ConfChangeAddNode);
+    change.set_node_id(id);
+    change.set_context(membership::to_json(added));
+    raft::Message message = from_leader(raft::MessageType::propose, 2, 0);
+    message.entries.push_back(
+        {.type = raft::EntryType::conf_change, .data = SharedBytes{change.SerializeAsString()}});
+    member.replica->receive(message);
+  }
+  void wait_for_roll_calls() {
+    for (int tick = 0; tick < 25; ++tick) settle_with(member, {2, 3});
+  }
+
+  HandMember member{one_of_three()};
+};
 
 // An update of member `id`, as a member makes it that takes `id` for a learner, or for a voter.
 raft::Entry update_entry(MemberId id, membership::MemberKind taken_for) {
@@ -193,7 +233,7 @@ TEST_CASE("a learner without any of the log is not promoted, and neither is a vo
   const auto unknown = promote(member, MemberId{99});
   member.run();
   CHECK(voter->error == "etcdserver: can only promote a learner member");
-  CHECK(unknown->error == "none yet");  // only one change at a time enters the log
+  CHECK(unknown->error == "etcdserver: member not found");
 }
 
 TEST_CASE("a learner that gets another address stays a learner") {
@@ -234,10 +274,7 @@ TEST_CASE("with one of three dead, only the changes that cannot cost the quorum 
   }
   settle(member);
   const auto outcome = [&](const ChangeResponsePtr& change) {
-    if (member.peers.probes.contains(MemberId{2})) {
-      member.peers.respond(2, std::optional{member.replica->position()});
-    }
-    for (int tick = 0; tick < 25 && change->times == 0; ++tick) settle(member);
+    for (int tick = 0; tick < 25 && change->times == 0; ++tick) settle_with(member, {2});
     return change->error;
   };
   const std::string unhealthy = "etcdserver: unhealthy cluster";
@@ -264,6 +301,34 @@ TEST_CASE("a change whose caller goes during the roll call is not made") {
   CHECK(removed->error == "etcdserver: request canceled");
   CHECK(removed->times == 1);
   CHECK(member.replica->state().members().size() == 3);
+}
+
+TEST_CASE_FIXTURE(LeaderOfThree, "the leader checks an etcd's change against the one before it") {
+  forward_addition(4);
+  wait_for_roll_calls();
+  REQUIRE(member.replica->state().members().size() == 4);
+  const Index last = member.replica->node().last_index();
+  forward_addition(5);
+  wait_for_roll_calls();
+  CHECK(member.replica->node().last_index() == last);
+}
+
+TEST_CASE_FIXTURE(LeaderOfThree, "the leader refuses its own change if another overtakes it") {
+  const auto own = add(member, "http://d:1", membership::MemberKind::voter);
+  forward_addition(4);
+  wait_for_roll_calls();
+  CHECK(own->error == "etcdserver: unhealthy cluster");
+  CHECK(member.replica->state().members().size() == 4);
+}
+
+TEST_CASE_FIXTURE(LeaderOfThree, "a change that waits for its check ends with the leader's term") {
+  forward_addition(4);
+  member.flush();
+  member.replica->receive(from_leader(raft::MessageType::heartbeat, 2, 9));
+  member.peers.respond(2, std::optional{member.replica->position()});
+  member.peers.respond(3, std::optional{member.replica->position()});
+  member.flush();
+  CHECK(take_forwarded(member).empty());
 }
 
 TEST_CASE("the proposer's limit on learners holds on every member") {

@@ -118,9 +118,11 @@ process_tests = {
   'cluster/metrics' : {'name' : 'metrics_process'},
   'cluster/mixed_cluster' : {'timeout' : 180},
   'cluster/one_down' : {'timeout' : 300},
+  'cluster/racing_changes' : {'timeout' : 300},
   'cluster/recovery' : {'args' : with_ctl, 'timeout' : 180},
   'cluster/rolling_restart' : {},
   'cluster/rollout' : {},
+  'cluster/stale_reads' : {'timeout' : 300},
   'cluster/undialable_leader' : {'timeout' : 180},
   'cluster/upgrade' : {'timeout' : 1200, 'suite' : 'on-demand'},  # builds an earlier release
   'cluster/versions' : {'args' : with_ctl, 'timeout' : 300},

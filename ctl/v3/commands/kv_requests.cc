@@ -124,7 +124,7 @@ Outcome<> set_order(pb::RangeRequest& request, const GetFlags& flags) {
   request.set_sort_target(found->target);
   if (order == "DESCEND") request.set_sort_order(pb::RangeRequest::DESCEND);
   // Results come in ascending key order anyway. Without a sort order, the server need not sort.
-  // But it then applies a limit first, and sorts only the first keys by name.
+  // But etcd then applies a limit first, and sorts only the first keys by name.
   const bool needs_ascend = order == "ASCEND" || (order.empty() && flags.limit > 0);
   if (needs_ascend && found->target != pb::RangeRequest::KEY) {
     request.set_sort_order(pb::RangeRequest::ASCEND);

@@ -2,13 +2,16 @@
 #include <cstdlib>
 #include <fcntl.h>
 #include <filesystem>
+#include <span>
 #include <string>
 #include <unistd.h>
 #include <vector>
 
 #include "common/parse_message.h"
+#include "common/sys/process_title.h"
 #include "ctl/program.h"
 #include "ctl/shell/io/descriptor_stream.h"
+#include "ctl/shell/secrets.h"
 
 namespace {
 
@@ -40,6 +43,8 @@ int main(int argc, char** argv) {
   const std::filesystem::path program = argc > 0 ? argv[0] : "quoratectl";
   std::vector<std::string> words;
   for (int i = 1; i < argc; ++i) words.emplace_back(argv[i]);
+  quorate::overwrite_arguments(std::span{argv, argv + argc}.last(words.size()),
+                               without_secrets(words));
   std::vector<std::string> variables;
   for (char** variable = environ; *variable != nullptr; ++variable) {
     variables.emplace_back(*variable);

@@ -19,6 +19,7 @@
 #include "ctl/shell/io/terminal.h"
 #include "ctl/shell/newcomer.h"
 #include "ctl/shell/paths.h"
+#include "ctl/shell/secrets.h"
 #include "ctl/shell/text/go_number.h"
 #include "ctl/tree.h"
 #include "ctl/v2/commands/program.h"
@@ -135,7 +136,7 @@ Failure with_boolean_advice(Failure failure, const Command& command,
 Outcome<> check_locked_command(const Command& command, const std::vector<std::string>& words,
                                const std::vector<std::string>& args, std::ostream& err) {
   static constexpr auto kRefused = std::to_array<std::string_view>(
-      {"--wait", "--no-wait", "--terminate", "--stdin", "--context", "-h"});
+      {"--wait", "--no-wait", "--terminate", "--stdin", "--context", "--password-file", "-h"});
   static constexpr auto kAmbiguous = std::to_array<std::string_view>(
       {"--cacert", "--cert", "--debug", "--hex", "--key", "--password", "--user", "-w"});
   static constexpr const char* kAdvice =
@@ -246,7 +247,9 @@ int run_program(const std::string& program, std::vector<std::string> words,
   if (!found) return report(with_boolean_advice(found.error(), *root, words), err);
   Command& command = *found->command;
   auto parsed = command.parse(with_lease_id_last(command, found->rest));
-  if (!parsed) return report(flag_failure(command, parsed.error().message), err);
+  if (!parsed) {
+    return report(flag_failure(command, without_secrets_of(words, parsed.error().message)), err);
+  }
   if (const auto checked = check_locked_command(command, found->rest, parsed->positionals, err);
       !checked) {
     return report(checked.error(), err);
@@ -269,7 +272,9 @@ int run_program(const std::string& program, std::vector<std::string> words,
   if (const auto settled = settle_paths(command, parsed->positionals, invocation); !settled) {
     return report(settled.error(), err);
   }
-  if (const Status checked = check_surplus_words(command, parsed->positionals, err); !checked) {
+  if (const Status checked =
+          check_surplus_words(command, without_secrets(parsed->positionals), err);
+      !checked) {
     return report(with_boolean_advice(bad_args(checked.error().message), command, words), err);
   }
   warn_of_unread_backup(command, parsed->positionals, err);

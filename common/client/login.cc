@@ -31,9 +31,12 @@ std::optional<std::string> Login::basic_authorization(const std::string& url) co
 
 // The connection decides whether there is TLS, whatever the scheme of a URL says.
 Login Login::for_connection(const std::vector<std::string>& urls, bool has_tls) const {
-  const auto is_named = [&](const std::string& url) { return std::ranges::count(named_, url) > 0; };
-  const bool may_go_anywhere = may_send_login("http://", named_, is_tls_configured_);
-  return has_tls || may_go_anywhere || std::ranges::all_of(urls, is_named) ? *this : Login{};
+  const auto may_get_it_plain = [&](const std::string& url) {
+    return std::ranges::count(named_, url) > 0 ||
+           may_send_login(is_local(url) ? "http://localhost" : "http://", named_,
+                          is_tls_configured_);
+  };
+  return has_tls || std::ranges::all_of(urls, may_get_it_plain) ? *this : Login{};
 }
 
 }  // namespace quorate::client

@@ -37,8 +37,10 @@ class Save final : public Command {
              .summary = "Save the connection flags of this command line under a name",
              .description =
                  "Saves the endpoints, TLS files, user name, timeouts and other connection flags\n"
-                 "of this command line, but never a password or token. It replaces a context of\n"
-                 "the same name. With --context, it starts from that context's settings.",
+                 "of this command line, but never a password or token. Of --password-file, it "
+                 "saves\n"
+                 "the path. It replaces a context of the same name. With --context, it starts\n"
+                 "from that context's settings.",
              .examples = "  quoratectl context save prod --endpoints=https://db1:2379 "
                          "--cacert=ca.crt --user=ann\n"
                          "  quoratectl context save prod --context=prod --command-timeout=30s",
@@ -61,6 +63,7 @@ class Save final : public Command {
         if (!more) return more.error();
         if (settings->contains("endpoints")) more->erase("discovery-srv");
         if (settings->contains("discovery-srv")) more->erase("endpoints");
+        if (settings->contains("user") && more->contains("user")) more->erase("password-file");
         settings->merge(*more);
       } else if (auto old = file.settings(args[0])) {
         dropped = std::move(*old);
@@ -105,7 +108,7 @@ class Save final : public Command {
       if (!flag.was_given || flag.name == "context") continue;
       if (flag.name == "password" || (flag.name == "user" && flag.text() != settings.at("user"))) {
         err << "Warning: the password is not saved. Commands ask for it, or read "
-               "ETCDCTL_PASSWORD.\n";
+               "ETCDCTL_PASSWORD. A context can hold --password-file.\n";
       } else if (!settings.contains(flag.name)) {
         err << "Warning: --" << flag.name << " is not saved.\n";
       }

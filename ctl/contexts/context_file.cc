@@ -80,7 +80,8 @@ std::string setting_line(const std::string& key, const std::string& value) {
 
 std::string unknown_setting(const std::string& key) {
   if (key == "password" || key == "auth-jwt-token") {
-    return "a context holds no password or token. Remove the line, and use --" + key;
+    return "a context holds no password or token. Remove the line, and use --" + key +
+           (key == "password" ? "-file" : "");
   }
   std::vector<std::string> names;
   for (const Setting& setting : all_settings()) {

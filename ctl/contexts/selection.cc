@@ -25,11 +25,13 @@ std::vector<std::string> flags_of(const Setting& setting, Api api) {
   return {setting.v2_name};
 }
 
-// --endpoints also overrides the context's --discovery-srv, which would win otherwise.
+// --endpoints also overrides the context's --discovery-srv, which would win otherwise. The
+// password file belongs to the context's user, so --user overrides both.
 void drop_overridden(Settings& settings, const CommandLine& line) {
   for (const Setting& setting : all_settings()) {
     if (std::ranges::none_of(flags_of(setting, line.api), line.has_flag)) continue;
-    settings.erase(setting.name);
+    const bool was_saved = settings.erase(setting.name) > 0;
+    if (was_saved && setting.kind == Setting::Kind::user) settings.erase("password-file");
     if (setting.kind == Setting::Kind::endpoints) settings.erase("discovery-srv");
   }
   if (line.has_flag("discovery-srv")) settings.erase("endpoints");
@@ -65,6 +67,11 @@ std::vector<std::string> override_variables(Selection& selection, const CommandL
       if (line.has_flag(flag) || override_variable(setting, flag, selection, invocation)) continue;
       contradicting.push_back(variable_name(flag));
     }
+  }
+  const std::string password = variable_name("password");
+  if (selection.settings.contains("password-file") && !invocation.variable(password).empty()) {
+    take_variable(selection.variables, password);
+    contradicting.push_back(password);
   }
   return contradicting;
 }

@@ -21,6 +21,7 @@ constexpr auto kSettings = std::to_array<Setting>({
     {"cert", "cert-file", Kind::path},
     {"key", "key-file", Kind::path},
     {"user", "username", Kind::user},
+    {"password-file", "password-file", Kind::path},
     {"dial-timeout", "timeout", Kind::duration},
     {"command-timeout", "total-timeout", Kind::duration},
     {"keepalive-time", "", Kind::duration},

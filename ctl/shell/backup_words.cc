@@ -7,6 +7,7 @@
 
 #include "common/cli/respell.h"
 #include "common/text/shell_word.h"
+#include "ctl/shell/secrets.h"
 
 namespace quorate::ctl {
 namespace {
@@ -30,6 +31,7 @@ std::string flag_without_secret(const cli::Flag& flag, std::string value) {
   if (flag.name == "password") return {};
   if (flag.name == "user") value = value.substr(0, value.find(':'));
   if (flag.name == "auth-jwt-token") value = "TOKEN";
+  if (flag.name == "endpoints") value = without_secret(flag.name, value);
   if (flag.is_bool()) return " --" + flag.name + (value == "true" ? "" : '=' + value);
   return " --" + flag.name + ' ' + shell_word(value);
 }

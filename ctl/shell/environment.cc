@@ -6,6 +6,7 @@
 #include "common/clock.h"
 #include "common/log/log_line.h"
 #include "common/pack/age_keys.h"
+#include "ctl/shell/secrets.h"
 
 namespace quorate::ctl {
 namespace {
@@ -20,8 +21,8 @@ void log(std::ostream& err, LogLevel level, const LogMessage& message, LogFields
 }
 
 std::string loggable(const std::string& variable) {
-  const bool is_secret = pack::has_secret_key(variable_value(variable));
-  return is_secret ? variable.substr(0, variable.find('=')) + "=***" : variable;
+  const std::string name = variable.substr(0, variable.find('='));
+  return name + '=' + without_secret(name, variable_value(variable));
 }
 
 void set_or_warn(const Flag& flag, const std::string& variable, std::ostream& err) {

@@ -25,6 +25,7 @@ ctl_shell_lib = static_library(
   'paths.cc',
   'text/pattern.cc',
   'io/progress_line.cc',
+  'secrets.cc',
   'text/shown.cc',
   'io/supervised_child.cc',
   'text/table.cc',

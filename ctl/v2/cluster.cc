@@ -6,9 +6,11 @@
 
 #include <fmt/format.h>
 
+#include "common/client/login_rule.h"
 #include "common/http/client.h"
 #include "common/text/shell_word.h"
 #include "common/text/url.h"
+#include "ctl/shell/secrets.h"
 
 namespace quorate::ctl::v2 {
 namespace {
@@ -67,7 +69,7 @@ std::string with_port(const std::string& endpoint) {
 
 std::string curl_line(const std::string& url, const Call& call) {
   const std::string line = "cURL Command: curl -X " + call.method + ' ' + shell_word(url);
-  return call.body ? line + " -d " + shell_quoted(*call.body) : line;
+  return call.body ? line + " -d " + shell_quoted(call.masked_body.value_or(*call.body)) : line;
 }
 
 std::uint64_t to_index(std::string_view text) {
@@ -160,11 +162,18 @@ CallResult<Response> Cluster::ask_at(const std::string& endpoint, const Call& ca
   }
   const auto server = Url::parse(with_port(endpoint));
   if (!server) return unsent_unless(false, {server.error().message, {}, false});
+  http::Request request = to_request(endpoint, call, settings_);
+  const bool has_password = call.masked_body || std::ranges::count(request.headers, "Authorization",
+                                                                   &http::Header::name) > 0;
+  if (has_password && settings_.tls != dial::TlsSettings{} && !server->is_tls() &&
+      !client::is_local(endpoint)) {
+    return unsent_unless(false, {tls_contradiction_text(endpoint), {}, false});
+  }
   http::ClientOptions options;
   options.tls = [this] { return tls_.newest(); };
   http::Client client{loop_, *server, std::move(options)};
   Arrival arrival;
-  const http::Call asked = client.start(to_request(endpoint, call, settings_), arrival.events());
+  const http::Call asked = client.start(std::move(request), arrival.events());
   const bool is_bounded = !call.is_wait && settings_.response_timeout.count() > 0;
   const Instant begin_until =
       is_bounded ? std::min(until, std::chrono::steady_clock::now() + settings_.response_timeout)

@@ -27,6 +27,7 @@ struct Call {
   // Gets the X-Etcd-Index of each response with status 200, even if its body never arrives. It may
   // change the query for the next endpoint.
   std::function<void(std::uint64_t)> on_index{};
+  std::optional<std::string> masked_body{};  // set if the body holds a password; for --debug
 };
 
 struct Response {

@@ -10,6 +10,7 @@
 #include "ctl/shell/discovery.h"
 #include "ctl/shell/environment.h"
 #include "ctl/shell/paths.h"
+#include "ctl/shell/secrets.h"
 #include "ctl/shell/text/shown.h"
 #include "ctl/v2/members.h"
 
@@ -92,8 +93,34 @@ std::vector<std::string> endpoints_of(const Sources& sources, const dial::TlsSet
   return endpoints;
 }
 
-ClusterSettings settings_of(const Request& request, const Sources& sources) {
+// A file that only a context or a variable names yields to another password.
+Outcome<client::Credentials> credentials_of(const Request& request, const Sources& sources) {
+  const std::string login = sources.text("username");
+  if (login.empty()) return client::Credentials{};
+  const bool has_file_flag = request.global.is_given("password-file");
+  if (const auto colon = login.find(':'); colon != std::string::npos) {
+    if (has_file_flag) return two_passwords();
+    return client::Credentials{login.substr(0, colon), login.substr(colon + 1)};
+  }
+  const bool is_saved = !sources.saved("username").empty();
+  if (is_saved && !sources.text("password").empty()) {
+    if (has_file_flag) return two_passwords();
+    return client::Credentials{login, sources.text("password")};
+  }
+  if (const std::string file = sources.text("password-file"); !file.empty()) {
+    const auto password = read_password_file(file);
+    if (!password) return password.error();
+    return client::Credentials{login, *password};
+  }
+  std::ostream& prompts = is_saved ? request.err() : request.out();
+  return client::Credentials{
+      login, request.invocation.input.ask_secret("Password: ", prompts).value_or("")};
+}
+
+ClusterSettings settings_of(const Request& request, const Sources& sources,
+                            client::Credentials credentials) {
   ClusterSettings settings;
+  settings.credentials = std::move(credentials);
   settings.tls.cert_file = sources.text("cert-file");
   settings.tls.key_file = sources.text("key-file");
   settings.tls.ca_file = sources.text("ca-file");
@@ -101,18 +128,6 @@ ClusterSettings settings_of(const Request& request, const Sources& sources) {
   settings.endpoints = endpoints_of(sources, settings.tls);
   settings.response_timeout = sources.duration("timeout", kResponseTimeout);
   settings.shows_calls = request.global.boolean("debug");
-  const std::string login = sources.text("username");
-  const auto colon = login.find(':');
-  settings.credentials.user = login.substr(0, colon);
-  if (colon != std::string::npos) {
-    settings.credentials.password = login.substr(colon + 1);
-  } else if (!sources.saved("username").empty() && !sources.text("password").empty()) {
-    settings.credentials.password = sources.text("password");
-  } else if (!login.empty()) {
-    std::ostream& prompts = sources.saved("username").empty() ? request.out() : request.err();
-    settings.credentials.password =
-        request.invocation.input.ask_secret("Password: ", prompts).value_or("");
-  }
   return settings;
 }
 
@@ -122,7 +137,10 @@ const Flags& global_flags() {
   using Kind = FlagSpec::Kind;
   static const Flags flags{
       {"context", Kind::text, contexts::kFlagHelp, {}},
-      {"debug", Kind::boolean, "show each request as a command line for curl", {}},
+      {"debug",
+       Kind::boolean,
+       "show each request as a command line for curl, without passwords",
+       {}},
       {"no-sync",
        Kind::boolean,
        "use only the given endpoints; do not fetch the cluster's member list",
@@ -138,6 +156,7 @@ const Flags& global_flags() {
       {"key-file", Kind::text, "private key file for --cert-file", {}},
       {"ca-file", Kind::text, "CA file for verifying the servers' certificates", {}},
       {"username, u", Kind::text, "USER:PASSWORD; without a password, ask for it", {}},
+      {"password-file", Kind::text, "file whose first line is the password of --username", {}},
       {"timeout", Kind::duration, "timeout for a server to begin its response", "2s"},
       {"total-timeout", Kind::duration, "time that a command may take, except watch", "5s"},
       {"version, v", Kind::boolean, "print the version", {}},
@@ -145,8 +164,8 @@ const Flags& global_flags() {
   return flags;
 }
 
-Session::Session(const Request& request, const Sources& sources)
-    : cluster_{loop_, settings_of(request, sources), request.err()},
+Session::Session(const Request& request, const Sources& sources, client::Credentials credentials)
+    : cluster_{loop_, settings_of(request, sources, std::move(credentials)), request.err()},
       total_timeout_{sources.duration("total-timeout", kTotalTimeout)} {}
 
 Cluster::Instant Session::until() const {
@@ -157,7 +176,9 @@ Outcome<std::unique_ptr<Session>> Session::open_as_given(const Request& request)
   auto selection = select_context(request);
   if (!selection) return selection.error();
   const Sources sources{request, std::move(*selection)};
-  std::unique_ptr<Session> session{new Session{request, sources}};
+  auto credentials = credentials_of(request, sources);
+  if (!credentials) return plain_failure(kExitError, credentials.error().text);
+  std::unique_ptr<Session> session{new Session{request, sources, std::move(*credentials)}};
   if (const Status tls = session->cluster_.prepare_tls(); !tls) {
     return plain_failure(kExitError, tls.error().message);
   }

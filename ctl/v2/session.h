@@ -29,7 +29,7 @@ class Session {
   [[nodiscard]] Cluster::Instant until() const;
 
  private:
-  Session(const Request& request, const Sources& sources);
+  Session(const Request& request, const Sources& sources, client::Credentials credentials);
   Outcome<> discover(const Request& request, const Sources& sources);
   Outcome<> synchronise(const Request& request);
 

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "common/client/login_rule.h"
 #include "common/text/go_text.h"
 #include "common/text/typed_path.h"
 #include "ctl/contexts/selection.h"
@@ -16,6 +17,7 @@
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/shell/newcomer.h"
+#include "ctl/shell/secrets.h"
 #include "ctl/shell/text/shown.h"
 #include "ctl/v3/client/cause.h"
 #include "ctl/v3/client_command.h"
@@ -114,9 +116,11 @@ Outcome<> Context::complete_flags() {
     saved_flags_.push_back(setting);
   }
   mute_notes_for_format(command_, err());  // a variable may have chosen the format
+  for (std::string& endpoint : flags_.endpoints) endpoint = without_password(endpoint);
   if (!flags_.debug) return {};
-  for (const Flag& each : inherited)
-    err() << variable_name(each.name) << '=' << each.text() << '\n';
+  for (const Flag& each : inherited) {
+    err() << variable_name(each.name) << '=' << without_secret(each.name, each.text()) << '\n';
+  }
   return {};
 }
 
@@ -133,14 +137,18 @@ Outcome<ClientConfig> Context::connection_settings() {
   // first line of the data is taken for the password.
   const bool lacks_password = std::ranges::count(saved_flags_, "user") > 0 &&
                               !flags_.user.empty() && flags_.password.empty() &&
-                              flags_.auth_jwt_token.empty();
-  const std::string advice =
-      "the context's user " + go_quoted(flags_.user) + " has no password. Set ETCDCTL_PASSWORD";
+                              flags_.password_file.empty() && flags_.auth_jwt_token.empty();
+  const std::string advice = "the context's user " + go_quoted(flags_.user) +
+                             " has no password. Set ETCDCTL_PASSWORD, or give --password-file";
   if (lacks_password && may_read_data(command_)) return Failure{kExitError, advice};
   if (lacks_password) prompt_on_standard_error();
-  const Credentials who = credentials();
-  if (lacks_password && who.password.empty()) err() << "Warning: " << advice << ".\n";
-  config.login = {who, config.endpoints, config.defaults_to_tls()};
+  const auto who = credentials();
+  if (!who) return who.error();
+  if (lacks_password && who->password.empty()) err() << "Warning: " << advice << ".\n";
+  if (!who->password.empty() || !flags_.auth_jwt_token.empty()) {
+    if (const auto checked = check_tls_for_secret(config); !checked) return checked.error();
+  }
+  config.login = {*who, config.endpoints, config.defaults_to_tls()};
   if (!flags_.auth_jwt_token.empty()) config.login = config.login.with_token(flags_.auth_jwt_token);
   config.dial_timeout = flags_.dial_timeout;
   config.keepalive_time = flags_.keepalive_time;
@@ -183,7 +191,7 @@ Outcome<std::vector<std::string>> Context::endpoints() {
   }
   if (result.empty()) {
     for (const std::string& endpoint : flags_.endpoints) {
-      result.push_back(without_password(trimmed(endpoint)));
+      result.emplace_back(trimmed(endpoint));
     }
   }
   return result;
@@ -206,8 +214,17 @@ Outcome<dial::TlsSettings> Context::tls_settings() const {
 }
 
 // Empty without a user or without a password, and with a token.
-Credentials Context::credentials() {
-  if (flags_.user.empty() || !flags_.auth_jwt_token.empty()) return {};
+// A file that only a context or a variable names yields to another password.
+Outcome<Credentials> Context::credentials() {
+  if (flags_.user.empty() || !flags_.auth_jwt_token.empty()) return Credentials{};
+  if (!flags_.password.empty() || flags_.user.find(':') != std::string::npos) {
+    if (command_.root().find_flag("--password-file")->was_given) return two_passwords();
+  } else if (!flags_.password_file.empty()) {
+    const auto password =
+        read_password_file(meant_path(flags_.password_file, invocation_.variable("HOME")));
+    if (!password) return password.error();
+    return Credentials{flags_.user, *password};
+  }
   auto who = split_user(flags_.user, flags_.password, "Password: ", invocation_, prompts_);
   return who.password.empty() ? Credentials{} : who;
 }
@@ -220,6 +237,17 @@ bool Context::is_set(const std::string& flag_name) const {
   return command_.root().find_flag("--" + flag_name)->was_given ||
          !invocation_.variable(variable_name(flag_name)).empty() ||
          std::ranges::count(saved_flags_, flag_name) > 0;
+}
+
+// One connection serves all endpoints, and the first one decides whether it has TLS.
+Outcome<> check_tls_for_secret(const ClientConfig& config) {
+  if (!config.wants_tls) return {};
+  for (const std::string& endpoint : config.endpoints) {
+    const bool has_tls =
+        grpc::wants_tls(config.endpoints, true) && grpc::wants_tls({endpoint}, true);
+    if (!has_tls && !client::is_local(endpoint)) return bad_args(tls_contradiction_text(endpoint));
+  }
+  return {};
 }
 
 Credentials split_user(const std::string& user, const std::string& password,

@@ -73,7 +73,7 @@ class Context {
   Outcome<> complete_flags();
   Outcome<std::vector<std::string>> endpoints();
   Outcome<dial::TlsSettings> tls_settings() const;
-  Credentials credentials();
+  Outcome<Credentials> credentials();
 
   Invocation& invocation_;
   GlobalFlags& flags_;
@@ -85,6 +85,10 @@ class Context {
   std::optional<ClientConfig> config_;
   std::unique_ptr<Printer> printer_;
 };
+
+// Call before sending a password or a token. Fails if the flags ask for TLS, but the secret would
+// leave this machine without TLS.
+Outcome<> check_tls_for_secret(const ClientConfig& config);
 
 // Splits "name:password" at the first colon. If `password` is not empty, all of `user` is the name.
 // If neither holds a password, asks for one with `prompt`, such as "Password: ".

@@ -10,7 +10,7 @@ namespace quorate::ctl::v3 {
 void GlobalFlags::declare(FlagSet& flags) {
   flags.add("context", context, contexts::kFlagHelp);
   flags.add("endpoints", endpoints, "client addresses of the cluster's members");
-  flags.add("debug", debug, "print the settings in effect to stderr");
+  flags.add("debug", debug, "print the settings in effect to stderr, without passwords");
   output.declare(flags);
   flags.add(
       "dial-timeout", dial_timeout,
@@ -34,6 +34,7 @@ void GlobalFlags::declare(FlagSet& flags) {
   flags.add("auth-jwt-token", auth_jwt_token, "JWT to authenticate with, instead of --user");
   flags.add("user", user, "user to log in as, name[:password]; asks for a missing password");
   flags.add("password", password, "password of --user; a colon in --user is then part of the name");
+  flags.add("password-file", password_file, "file whose first line is the password of --user");
   flags.add("discovery-srv,d", discovery_srv,
             "domain whose SRV records list the cluster's endpoints");
   flags.add("discovery-srv-name", discovery_srv_name, "suffix of the service's name in DNS");

@@ -31,6 +31,7 @@ struct GlobalFlags {
   std::string auth_jwt_token;
   std::string user;
   std::string password;
+  std::string password_file;
   std::string discovery_srv;
   std::string discovery_srv_name;
 

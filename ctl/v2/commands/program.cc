@@ -9,6 +9,7 @@
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/newcomer.h"
 #include "ctl/shell/paths.h"
+#include "ctl/shell/secrets.h"
 #include "ctl/v2/commands/commands.h"
 #include "ctl/v2/help.h"
 #include "ctl/v2/session.h"
@@ -136,10 +137,10 @@ Outcome<> run_line(const Line& line, const Options& global, Invocation& invocati
   const auto& [command, words, parsed] = line;
   const bool is_group = command.run == nullptr;
   if (!parsed) {  // the error goes to standard error too, where scripts look for it
-    invocation.out << (is_group ? "Incorrect Usage. " : "Incorrect Usage: ")
-                   << parsed.error().message << "\n\n"
+    const std::string error = without_secrets_of(words, parsed.error().message);
+    invocation.out << (is_group ? "Incorrect Usage. " : "Incorrect Usage: ") << error << "\n\n"
                    << command_help(command);
-    Failure failure = plain_failure(kExitError, parsed.error().message);
+    Failure failure = plain_failure(kExitError, error);
     const std::string unknown = cli::unknown_flag_in(parsed.error().message);
     // Before the command, --time is more likely a shortened --timeout.
     const std::string similar = cli::suggest_flags(unknown, command.all_flags());
@@ -160,7 +161,8 @@ Outcome<> run_line(const Line& line, const Options& global, Invocation& invocati
       options.replace(flag.name, settle_path(options.text(flag.name), invocation));
     }
     if (auto checked = check_dropped_flags(line, invocation.err); !checked) return checked;
-    if (const Status checked = check_surplus_words(command, options.words, invocation.err);
+    if (const Status checked =
+            check_surplus_words(command, without_secrets(options.words), invocation.err);
         !checked) {
       return marked_failure(kExitError, checked.error().message);
     }

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
-#include "ctl/shell/text/shown.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/endpoint_list.h"
 #include "ctl/v3/context.h"
@@ -56,7 +55,7 @@ class Defrag final : public ClientCommand {
       } else {
         has_failed = true;
         context.err() << fmt::format("Failed to defragment etcd member[{}]. took {}. ({})\n",
-                                     without_password(endpoint), took, error);
+                                     endpoint, took, error);
       }
     }
     if (has_failed) return Failure{kExitError, {}};

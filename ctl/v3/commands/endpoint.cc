@@ -11,7 +11,6 @@
 #include "common/text/go_text.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/terminal.h"
-#include "ctl/shell/text/shown.h"
 #include "ctl/shell/text/text.h"
 #include "ctl/v3/client/http_get.h"
 #include "ctl/v3/commands/commands.h"
@@ -46,8 +45,8 @@ Outcome<> print_health(Context& context, const std::vector<EndpointHealth>& list
         context.out() << fmt::format("{} is healthy: successfully committed proposal: took = {}\n",
                                      endpoint, took);
       } else {
-        context.err() << fmt::format("{} is unhealthy: failed to commit proposal: {}\n",
-                                     without_password(endpoint), error);
+        context.err() << fmt::format("{} is unhealthy: failed to commit proposal: {}\n", endpoint,
+                                     error);
       }
     }
     return {};
@@ -297,8 +296,8 @@ Outcome<std::vector<std::string>> ask_each(Context& context, const bool& is_clus
       entries.push_back({endpoint, std::move(*response)});
       continue;
     }
-    context.err() << fmt::format("Failed to get the {} of endpoint {} ({})\n", what,
-                                 without_password(endpoint), errors.back());
+    context.err() << fmt::format("Failed to get the {} of endpoint {} ({})\n", what, endpoint,
+                                 errors.back());
     if (is_terminal(STDERR_FILENO)) context.err() << next_step_after(errors.back());
   }
   return errors;

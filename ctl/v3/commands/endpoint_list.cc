@@ -1,6 +1,7 @@
 #include "ctl/v3/commands/endpoint_list.h"
 
 #include "common/client/errors.h"
+#include "ctl/shell/text/shown.h"
 
 namespace quorate::ctl::v3 {
 
@@ -17,7 +18,7 @@ Outcome<std::vector<std::string>> endpoints_of(Context& context, Scope scope) {
   }
   std::vector<std::string> endpoints;
   for (const pb::Member& member : members->members()) {
-    endpoints.insert(endpoints.end(), member.clienturls().begin(), member.clienturls().end());
+    for (const std::string& url : member.clienturls()) endpoints.push_back(without_password(url));
   }
   return endpoints;
 }

@@ -123,6 +123,7 @@ Outcome<std::unique_ptr<Client>> MakeMirror::connect_destination(
     auto who =
         split_user(dest_user_, dest_password_, "Destination Password: ", context.invocation());
     if (!who.user.empty() && !who.password.empty()) {
+      if (const auto checked = check_tls_for_secret(*config); !checked) return checked.error();
       config->login = {std::move(who), config->endpoints, config->defaults_to_tls()};
     }
   }

@@ -15,6 +15,7 @@
 #include "ctl/shell/io/part_file.h"
 #include "ctl/shell/io/stop_signals.h"
 #include "ctl/shell/io/transfer_progress.h"
+#include "ctl/shell/secrets.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/snapshot_target.h"
 #include "ctl/v3/context.h"
@@ -41,7 +42,9 @@ Outcome<> check_plain_save(const std::string& target, Invocation& invocation) {
                     ", but the snapshot would not be encrypted. Give an age public key in "
                     "--recipients");
   };
-  if (target.ends_with(".age") && !is_pipe) return refusal("the name ends in .age");
+  auto named =
+      check_plain_name(target, "Give an age public key in --recipients, or choose another name");
+  if (!named) return named;
   if (target.find(" --recipients") != std::string::npos) return refusal("the name holds a flag");
   if (is_pipe) return {};
   for (const std::string& variable : invocation.variables) {
@@ -74,8 +77,6 @@ void warn_of_misleading_name(const std::string& target, const Packing& packing, 
   std::string_view fact = "is not compressed. Use --compress, with a name that ends in .zst";
   if (!packing.recipients.empty()) {
     fact = "is encrypted with age. Use a name that ends in .zst.age";
-  } else if (is_openpgp) {
-    fact = "is not encrypted. Use --recipients, with a name that ends in .zst.age";
   } else if (packing.compresses) {
     if (is_zstd) return;
     fact = "is compressed with zstd. With --compress, use a name that ends in .zst";

@@ -55,7 +55,7 @@ endforeach
 
 foreach name : [
   'backup_past', 'comforts', 'completion', 'contexts', 'du_top', 'recipes',
-  'replace', 'slips', 'snapshot_choice', 'status',
+  'replace', 'secrets', 'slips', 'snapshot_choice', 'status',
 ]
   test(
     'ctl_' + name,

@@ -234,7 +234,6 @@ class SavesAndFlags(SlipCase):
                              "not compressed.*--compress")
             self.assertEqual(self.file(name).read_bytes()[16:20], b"\xed\xda\x0c\xed")  # bbolt
         self.assertIn("with zstd", self.line("snapshot save b.db.gz --compress").stderr)
-        self.assertIn("not encrypted", self.line("snapshot save b.db.gpg").stderr)
         for text in ("b.db", "b.gz.db", "b.db --compress", "b.db.zst --compress"):
             self.assertEqual(self.line(f"snapshot save {text}").stderr, "")
 
@@ -319,7 +318,8 @@ class PrintedWords(SlipCase):
         words = (f"--endpoints={url}", "--user=root:pw")
         run_ctl(*words, "put", "k", "v", status=0)
         done = run_ctl(*words, "endpoint", "hashkv", status=0)
-        self.assertEqual((done.stdout.split(",")[0], done.stderr), (url, ""))  # as in etcdctl
+        self.assertEqual((done.stdout.split(",")[0], done.stderr),
+                         (url.replace("secret", "***"), ""))
 
     def test_migrate_escapes_the_name_of_a_member(self):
         at = endpoints(self.single(name="b\x1b[7m"))

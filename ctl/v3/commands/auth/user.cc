@@ -14,6 +14,12 @@
 namespace quorate::ctl::v3 {
 namespace {
 
+Outcome<> check_tls_for_new_password(Context& context) {
+  const auto config = context.client_config();
+  if (!config) return config.error();
+  return check_tls_for_secret(*config);
+}
+
 enum class PasswordSource : bool { words, prompts };
 
 // With prompts, asks "Password of NAME: " and then for a confirmation, and fails if the password is
@@ -68,6 +74,7 @@ class UserAdd final : public ClientCommand {
           "anybody can log in as this user. With `--no-password`, only a certificate can",
           context.err());
       if (!usable) return usable;
+      if (auto checked = check_tls_for_new_password(context); !checked) return checked;
     }
     const auto response = context.ask(rpc::kUserAdd, request, TimeLimit::none);
     if (!response) return response.error();
@@ -211,6 +218,7 @@ class UserPassword final : public ClientCommand {
     const auto usable = check_empty_password(
         args[0], *password, "with it, the user can log in only by certificate", context.err());
     if (!usable) return usable;
+    if (auto checked = check_tls_for_new_password(context); !checked) return checked;
     pb::AuthUserChangePasswordRequest request;
     request.set_name(args[0]);
     request.set_password(*password);

@@ -8,6 +8,7 @@
 #include "ctl/overview/report.h"
 #include "ctl/overview/status_text.h"
 #include "ctl/shell/io/part_file.h"
+#include "ctl/shell/secrets.h"
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/context.h"
 
@@ -53,6 +54,9 @@ class StatusCommand final : public v3::ClientCommand {
   Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override {
     if (!args.empty()) return bad_args("status takes no arguments; name servers with --endpoints");
     if (certificate_days_ < 0) return bad_args("--certificate-days must not be negative");
+    if (auto named = check_plain_name(report_, "Pipe `--report -` into age or gpg"); !named) {
+      return named;
+    }
     const auto output = output_of(context);
     if (!output) return without_diagnosis(output.error());
     const auto state = gather(context, report_.empty() ? Detail::status : Detail::report);

@@ -16,6 +16,7 @@
 #include "ctl/shell/io/stop_signals.h"
 #include "ctl/shell/io/transfer_progress.h"
 #include "ctl/shell/paths.h"
+#include "ctl/shell/secrets.h"
 #include "ctl/transfer/commands.h"
 #include "ctl/transfer/entry_writer.h"
 #include "ctl/transfer/export_file.h"
@@ -359,6 +360,10 @@ Outcome<> Export::export_to(v3::Context& context, const std::vector<std::string>
   if (const std::string wrong = time_.mistake(); !wrong.empty()) return bad_args(wrong);
   if (!args.empty()) plan_.prefix = args[0];
   if (path.empty()) return bad_args("the name of the file is empty");
+  if (auto named = check_plain_name(path, "Omit the file, and pipe the export into age or gpg");
+      !named) {
+    return named;
+  }
   if (compression_from_name(path) == Compression::other) {
     return bad_args("export compresses only files that end with .gz or .zst. For " + path +
                     ", omit the file and use a pipe");

@@ -64,10 +64,10 @@ CallResult<User> get_user(Cluster& cluster, const std::string& name, Cluster::In
 
 CallResult<void> set_password(Cluster& cluster, const std::string& name,
                               const std::string& password, Cluster::Instant until) {
-  return order(cluster,
-               json_call(auth_path("users", name),
-                         json::Object{}.add("password", password).add("user", name)),
-               until);
+  Call call = json_call(auth_path("users", name),
+                        json::Object{}.add("password", password).add("user", name));
+  call.masked_body = json::Object{}.add("password", "***").add("user", name).text();
+  return order(cluster, call, until);
 }
 
 CallResult<void> change_user(Cluster& cluster, const std::string& name, Change change,

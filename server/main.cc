@@ -132,6 +132,7 @@ int report(const quorate::config::ConfigError& error) {
 int main(int argc, char** argv) {
   quorate::open_standard_files();
   quorate::follow_program_name(argc, argv);
+  quorate::hide_passwords(argc, argv);
   quorate::ignore_notices();
   quorate::end_at_once_on_request();
   quorate::print_no_parse_errors();

@@ -5,14 +5,17 @@
 #include <cstdlib>
 #include <fcntl.h>
 #include <filesystem>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <sys/auxv.h>
 #include <unistd.h>
 
 #include "common/stop_process.h"
+#include "common/sys/process_title.h"
 #include "common/text/go_text.h"
 #include "server/config/flags/help.h"
+#include "server/config/flags/secrets.h"
 #include "server/datadir/directory_lock.h"
 
 namespace quorate {
@@ -70,6 +73,14 @@ void follow_program_name(int& argc, char**& argv) {
   const std::string why = go_errno(errno);
   print_reason("cannot run " + go_quoted(argv[1]) + ": " + why);
   ::_exit(config::kExitRefused);
+}
+
+void hide_passwords(int argc, char** argv) {
+  if (argc < 2) return;
+  const std::span<char*> arguments{argv + 1, argv + argc};
+  static std::vector<std::string> intact(arguments.begin(), arguments.end());  // for start_again()
+  overwrite_arguments(arguments, config::loggable(intact));
+  for (std::size_t i = 0; i < intact.size(); ++i) arguments[i] = intact[i].data();
 }
 
 void ignore_notices() {

@@ -18,6 +18,9 @@ void open_standard_files();
 // In the image, so does any other program that exists.
 void follow_program_name(int& argc, char**& argv);
 
+// Hides the passwords of the command line from `ps`. `argv` then points to intact copies.
+void hide_passwords(int argc, char** argv);
+
 // Ignores the signals that only notify, such as SIGPIPE. Their default action ends the process
 // (signal(7)). etcd ignores them too.
 void ignore_notices();

@@ -14,15 +14,16 @@ std::string loggable(std::string_view name, std::string_view value) {
   // A backup script's own variables, such as ETCD_BACKUP_PASSPHRASE. No flag has such a name.
   const auto has = [&](std::string_view part) { return bare.find(part) != std::string::npos; };
   if (has("backup") && (has("pass") || has("secret") || has("key") || has("token"))) return "***";
-  // Outside the image, ETCD_ROOT_PASSWORD is an unknown variable.
-  const bool is_login = bare.find("join") != std::string::npos ||
-                        bare.find("discovery") != std::string::npos ||
-                        bare.find("rootpas") != std::string::npos;
-  if (!is_login || value.empty() || bare.ends_with("file")) return std::string{value};
-  if (bare.find("pas") != std::string::npos) return "***";
-  if (const auto colon = value.find(':'); bare.ends_with("user") && colon != value.npos) {
+  if (value.empty() || bare.ends_with("file")) return std::string{value};
+  // A client's variables, such as ETCD_PASSWORD, often reach the server too. The server's own
+  // flags with "token" name a cluster or a kind of token.
+  const bool is_login = has("join") || has("discovery") || has("rootpas");
+  const bool is_token = has("token") && !has("cluster") && !has("authtoken") && !is_login;
+  if (has(is_login ? "pas" : "pass") || has("pwd") || has("secret") || is_token) return "***";
+  if (const auto colon = value.find(':'); has("user") && colon != value.npos) {
     return std::string{value.substr(0, colon)} + ":***";
   }
+  if (!is_login && !value.starts_with("http")) return std::string{value};
   // "http://root:secret@host:2379"
   const auto at = value.rfind('@');
   return at == value.npos ? std::string{value} : "***" + std::string{value.substr(at)};

@@ -218,6 +218,8 @@ std::vector<std::string> command_line() {
     }
     words.push_back(word);
   }
+  // hide_passwords() leaves unused space at the end, which would tell the passwords' length.
+  while (!words.empty() && words.back().empty()) words.pop_back();
   return words;
 }
 

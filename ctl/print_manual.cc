@@ -31,6 +31,7 @@ void add_exit_statuses(ManPage& page, bool is_client) {
     page.item("5", "", "The server ended a stream, or `snapshot save` failed.");
     page.item("8", "", "--must-exist or --raw found no key.");
     page.item("9", "", "A condition, such as --if-absent or --must-succeed, does not hold.");
+    page.item("10", "", "`snapshot save` has written a snapshot that may be stale.");
   } else {
     page.item("8", "", "--raw found no key.");
   }

@@ -188,6 +188,8 @@ paths:
       operationId: snapshot
       summary: Download a snapshot of the whole store
       description: With authentication, this needs the root role.
+      parameters:
+        - $ref: "#/components/parameters/serializable"
       responses:
         "200":
           description: >-
@@ -196,10 +198,13 @@ paths:
           content:
             application/octet-stream: {}
         "400":
-          description: The request has a parameter, or tries to resume a download with Range.
+          description: The request has an unknown parameter, or tries to resume a download with Range.
           content: *problem
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "503":
+          description: No quorum has confirmed the member's data, or the member reports corruption.
+          content: *problem
         default: {$ref: "#/components/responses/Other"}
 
 components:

@@ -63,6 +63,7 @@ std::optional<NewestSnapshot> newest_saved_snapshot(const std::string& folder) {
   for (const backup::ForeignFile& each : top->files) {
     const std::string name = each.path.string();
     if (name.starts_with('.') || name.ends_with(".part")) continue;  // still being written
+    if (name.ends_with(".stale")) continue;  // written later than its neighbour, with older data
     SavedFile file{time_of_saving(each), {}, prefix->place_of(name), each.bytes > 0};
     if (!is_url && !has_packed_ending(name) && file.is_readable) {
       const backup::SnapshotInfo info = backup::snapshot_info(file.place);

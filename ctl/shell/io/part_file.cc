@@ -172,6 +172,12 @@ PartFile::~PartFile() {
   if (is_renamed()) ::unlink(part_.c_str());
 }
 
+std::string PartFile::yield_name(std::string_view suffix) {
+  struct stat other {};
+  if (!is_renamed() || (::lstat(path_.c_str(), &other) != 0 && errno == ENOENT)) return {};
+  return path_.append(suffix);
+}
+
 Status PartFile::append(std::string_view bytes) {
   if (!write_all(file_.get(), bytes)) return failed("write " + part_);
   size_ += bytes.size();

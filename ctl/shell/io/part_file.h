@@ -34,6 +34,10 @@ class PartFile {
   // False for a device, a pipe and standard output.
   [[nodiscard]] bool is_renamed() const { return part_ != path_; }
 
+  // Call just before finish(). If a file has the name by now, it stays, and this one gets that name
+  // with `suffix`. Returns the new name then, and otherwise an empty text.
+  [[nodiscard]] std::string yield_name(std::string_view suffix);
+
   Status append(std::string_view bytes);
   // Syncs the file and renames it. Warns on standard error if users of the old file lose it.
   Status finish();

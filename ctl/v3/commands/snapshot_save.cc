@@ -17,12 +17,38 @@
 #include "ctl/shell/io/transfer_progress.h"
 #include "ctl/shell/secrets.h"
 #include "ctl/v3/commands/commands.h"
+#include "ctl/v3/commands/kv_requests.h"
 #include "ctl/v3/commands/snapshot_target.h"
 #include "ctl/v3/context.h"
 #include "ctl/v3/members/snapshot_choice.h"
 
 namespace quorate::ctl::v3 {
 namespace {
+
+constexpr int kExitStale = 10;
+
+enum class Staleness : bool { fails, is_accepted };
+
+// A --command-timeout of an hour is meant for the transfer, not for a member without a quorum.
+std::chrono::nanoseconds probe_timeout(const GlobalFlags& flags) {
+  constexpr std::chrono::nanoseconds kUsual = std::chrono::seconds{5};
+  return std::min(flags.command_timeout, std::max(kUsual, flags.dial_timeout));
+}
+
+// A login needs a leader too. etcd fails the logins that wait whenever its leader changes.
+Outcome<std::unique_ptr<Client>> connect_despite_election(Context& context, ClientConfig config) {
+  constexpr int kAttemptsMax = 3;
+  if (!config.login.has_password()) return context.connect();
+  config.dial_timeout = std::max(config.dial_timeout, probe_timeout(context.flags()));
+  const auto deadline = std::chrono::steady_clock::now() + config.dial_timeout;
+  for (int attempt = 1;; ++attempt) {
+    auto client = Client::make(context.loop(), config, context.err());
+    if (client || client::is_about_login(client.error().text) || attempt == kAttemptsMax ||
+        std::chrono::steady_clock::now() >= deadline) {
+      return client;
+    }
+  }
+}
 
 Failure save_failure(std::string text) {
   return {kExitInterrupted, std::move(text)};
@@ -190,7 +216,7 @@ class SaveJob {
 
   Outcome<> open();
   // These require open(). A single member is saved even if it is stale, which rescues a cluster.
-  Outcome<> save_only(Client& client);
+  Outcome<> save_only(Client& client, Staleness staleness);
   Outcome<> save_any(ClientConfig config);
 
   [[nodiscard]] Download& download() { return *download_; }
@@ -199,7 +225,6 @@ class SaveJob {
   Outcome<> transfer(Client& client, const std::function<void()>& prepare = {});
   Outcome<> fetch(Client& client);
   [[nodiscard]] bool may_try_another(const Failure& failure) const;
-  [[nodiscard]] std::chrono::nanoseconds probe_timeout() const;
   [[nodiscard]] bool is_stopped() const;
   void exit_if_stopped();
 
@@ -242,23 +267,31 @@ Outcome<> SaveJob::open() {
   return {};
 }
 
-// A --command-timeout of an hour is meant for the transfer, not for a member without a quorum.
-std::chrono::nanoseconds SaveJob::probe_timeout() const {
-  constexpr std::chrono::nanoseconds kUsual = std::chrono::seconds{5};
-  const GlobalFlags& flags = context_.flags();
-  return std::min(flags.command_timeout, std::max(kUsual, flags.dial_timeout));
-}
-
-Outcome<> SaveJob::save_only(Client& client) {
+Outcome<> SaveJob::save_only(Client& client, Staleness staleness) {
+  const bool needs_current = staleness == Staleness::fails;
   Freshness member;
-  auto saved = transfer(client, [&] { member = probe_freshness(client, probe_timeout()); });
-  if (saved && !member.is_current()) {
-    context_.err() << fmt::format(
-        "Warning: the snapshot of {} may be stale: {}. For a current one, give all members in "
-        "--endpoints.\n",
-        member.endpoint, member.problem());
+  auto saved = transfer(client, [&] {
+    const auto reached_by = std::chrono::steady_clock::now() + context_.flags().command_timeout;
+    member = probe_freshness(client, reached_by, probe_timeout(context_.flags()),
+                             needs_current ? Election::awaited : Election::not_awaited);
+    // The transfer does not wait for a connection a second time.
+    if (!member.is_connected && context_.has_deadline_flag()) deadline_ = reached_by;
+    if (needs_current && !member.is_current()) download_->target().mark_stale();
+  });
+  if (!saved || member.is_current()) return saved;
+  const std::string text =
+      fmt::format("the snapshot of {} may be stale: {}", member.endpoint, member.problem());
+  constexpr const char* kAdvice = "For a current one, give all members in --endpoints.";
+  if (!needs_current) {
+    context_.err() << "Warning: " << text << ". " << kAdvice << '\n';
+    return {};
   }
-  return saved;
+  return Failure{
+      kExitStale, text,
+      fmt::format(
+          "It was written to {}. {} To accept a stale one, add --consistency=s.\n",
+          PartFile::is_standard_output(target_) ? "standard output" : download_->target().name(),
+          kAdvice)};
 }
 
 // A transfer may break after hours, so the remaining members are probed again.
@@ -267,8 +300,8 @@ Outcome<> SaveJob::save_any(ClientConfig config) {
   std::ostream& err = context_.err();
   SnapshotChoice choice;
   while (true) {
-    const auto members =
-        probe_freshness(context_.loop(), config, probe_timeout(), [this] { return is_stopped(); });
+    const auto members = probe_freshness(context_.loop(), config, probe_timeout(context_.flags()),
+                                         [this] { return is_stopped(); });
     exit_if_stopped();
     if (!members) return members.error();
     const auto endpoint = choice.choose(*members);
@@ -336,21 +369,28 @@ class SnapshotSave final : public ClientCommand {
       : ClientCommand{
             {.use = "save <filename>",
              .summary = "Copy a member's whole database to a file",
-             .description = "Saves a snapshot of one member's database to a file. The file appears "
-                            "only when it is complete\n"
-                            "and on disk. The name - means standard output. An s3:// URL names an "
-                            "object, or a\n"
-                            "folder if it ends with a slash; the AWS_* variables give the endpoint "
-                            "and the access keys.\n"
-                            "\n"
-                            "With several endpoints, the snapshot comes from the first that has "
-                            "every acknowledged write.",
+             .description =
+                 "Saves a snapshot of one member's database to a file. The file appears "
+                 "only when it is complete\n"
+                 "and on disk. The name - means standard output. An s3:// URL names an "
+                 "object, or a\n"
+                 "folder if it ends with a slash; the AWS_* variables give the endpoint "
+                 "and the access keys.\n"
+                 "\n"
+                 "With several endpoints, the snapshot comes from the first that has "
+                 "every acknowledged write.\n"
+                 "If the only endpoint cannot prove that, the exit status is 10. Its "
+                 "snapshot then\n"
+                 "replaces no backup: if <filename> exists, it goes to <filename>.stale.",
              .examples = "  quoratectl snapshot save backup.db\n"
                          "  quoratectl snapshot save --compress backup.db.zst\n"
                          "  quoratectl snapshot save s3://backups/manual/ --recipients public.txt\n"
                          "  quoratectl --endpoints=10.0.0.1:2379 snapshot save backup.db",
              .group = Group::none}} {
     flags().add("compress", compresses_, "Compress the snapshot with zstd");
+    flags().add("consistency", consistency_,
+                "l (linearizable: confirmed by a quorum) or s (serializable: a stale snapshot of "
+                "the only endpoint counts as a success)");
     flags().add("recipients", recipients_,
                 "Compress and encrypt the snapshot; each item is an age public key, or a file of "
                 "such keys");
@@ -362,6 +402,7 @@ class SnapshotSave final : public ClientCommand {
   [[nodiscard]] Outcome<Packing> packing();
 
   bool compresses_ = false;
+  std::string consistency_ = "l";
   std::vector<std::string> recipients_;
 };
 
@@ -377,6 +418,8 @@ Outcome<Packing> SnapshotSave::packing() {
 
 Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& args) {
   if (args.size() != 1) return wrong_args();
+  const auto accepts_stale = is_serializable(consistency_);
+  if (!accepts_stale) return accepts_stale.error();
   const auto packed = packing();
   if (!packed) return packed.error();
   const bool is_plain = packed->recipients.empty();
@@ -389,7 +432,7 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
   if (!config) return config.error();
   std::unique_ptr<Client> only;
   if (config->endpoints.size() <= 1) {
-    auto client = context.connect();
+    auto client = connect_despite_election(context, *config);
     if (!client) return client.error();
     only = std::move(*client);
   }
@@ -399,7 +442,8 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
     context.err() << "Warning: " << job.download().target().name()
                   << " is not encrypted, but other backups in its folder are. Use --recipients.\n";
   }
-  const auto saved = only ? job.save_only(*only) : job.save_any(*config);
+  const Staleness staleness = *accepts_stale ? Staleness::is_accepted : Staleness::fails;
+  const auto saved = only ? job.save_only(*only, staleness) : job.save_any(*config);
   if (!saved) return with_needed_role(saved.error());
   if (is_piped) return {};
   if (job.download().target().name() == args[0]) {  // not a folder of a bucket

@@ -9,6 +9,11 @@
 #include "common/s3/location.h"
 
 namespace quorate::ctl::v3 {
+namespace {
+
+constexpr const char* kStaleSuffix = ".stale";
+
+}  // namespace
 
 Status SnapshotTarget::open(const std::string& argument, Packing packing,
                             std::function<bool()> is_cancelled) {
@@ -40,7 +45,8 @@ Status SnapshotTarget::open_object(Packing& packing, std::function<bool()> is_ca
   }
   name_ = location->url();
   folder_ = location->key.substr(0, location->key.rfind('/') + 1);
-  upload_.emplace(*client_, location->key);
+  key_ = location->key;
+  upload_.emplace(*client_, key_);
   return {};
 }
 
@@ -63,6 +69,20 @@ bool SnapshotTarget::is_among_encrypted() {
   return is_found;
 }
 
+// An upload needs its key from the start. If the listing fails, the object may exist.
+void SnapshotTarget::mark_stale() {
+  is_stale_ = true;
+  if (!client_) return;
+  bool exists = false;
+  const Status listed = client_->list({.prefix = key_}, [&](const s3::Page& page) {
+    exists = std::ranges::count(page.objects, key_, &s3::Object::key) > 0;
+    return page.objects.empty();  // the key itself sorts first
+  });
+  if (listed && !exists) return;
+  name_ += kStaleSuffix;
+  upload_.emplace(*client_, key_ + kStaleSuffix);
+}
+
 Status SnapshotTarget::named(const Status& status) const {
   return status ? status : Error{status.error().code, name_ + ": " + status.error().message};
 }
@@ -78,6 +98,12 @@ Status SnapshotTarget::write(std::string_view bytes) {
 
 Status SnapshotTarget::finish() {
   if (Status packed = packer_ ? packer_->finish() : Status{}; !packed) return packed;
+  // Only now, because the job of a current member may have written the file in the meantime.
+  if (file_ && is_stale_) {
+    if (std::string other = file_->yield_name(kStaleSuffix); !other.empty()) {
+      name_ = std::move(other);
+    }
+  }
   return file_ ? file_->finish() : named(upload_->finish());
 }
 

@@ -28,6 +28,9 @@ class SnapshotTarget {
   [[nodiscard]] const std::string& name() const { return name_; }
   // True if the target is an object, and its folder holds encrypted backups. Asks the store.
   [[nodiscard]] bool is_among_encrypted();
+  // Call before append(). A file or an object that has the name then stays, and name() becomes
+  // NAME.stale, at the latest in finish().
+  void mark_stale();
   Status append(std::string_view bytes, std::uint64_t whole_bytes);
   Status finish();
 
@@ -38,6 +41,8 @@ class SnapshotTarget {
 
   std::string name_;
   std::string folder_;  // of an object: its key up to the last slash
+  std::string key_;     // of an object
+  bool is_stale_ = false;
   std::optional<PartFile> file_;
   std::optional<s3::Client> client_;
   std::optional<s3::Upload> upload_;

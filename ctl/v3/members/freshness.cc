@@ -6,15 +6,25 @@
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "ctl/v3/client/http_get.h"
 
 namespace quorate::ctl::v3 {
 namespace {
 
+constexpr std::chrono::milliseconds kHealthPause{200};
+
 // Asks one member for its status, and then reads. The client must outlive the probe.
 class FreshnessProbe {
  public:
-  FreshnessProbe(client::Client& client, const std::string& endpoint, EventLoop::Instant deadline)
-      : client_{client}, options_{.deadline = deadline, .is_patient = true}, found_{endpoint} {}
+  // `config` has the member as its only endpoint.
+  FreshnessProbe(client::Client& client, ClientConfig config, EventLoop::Instant reached_by,
+                 std::chrono::nanoseconds timeout)
+      : client_{client},
+        config_{std::move(config)},
+        timeout_{timeout},
+        options_{.deadline = reached_by, .is_patient = true},
+        found_{config_.endpoints.front()},
+        pause_{client.channel().loop()} {}
   FreshnessProbe(const FreshnessProbe&) = delete;
   FreshnessProbe& operator=(const FreshnessProbe&) = delete;
 
@@ -61,22 +71,47 @@ class FreshnessProbe {
     }
     // A learner's refusal looks transient, but is final.
     options_.is_patient = !status || !status->islearner();
+    const EventLoop::Instant deadline = std::chrono::steady_clock::now() + timeout_;
+    options_.deadline = deadline;
     pb::RangeRequest request;
     request.set_key("health");
     request.set_count_only(true);
     call_ = client_.start(rpc::kRange, request, options_,
-                          [this](const Result<pb::RangeResponse>& read) {
+                          [this, deadline](const Result<pb::RangeResponse>& read) {
+                            if (found_.status && client::is(read.error(), client::kNotForLearner)) {
+                              return ask_health(deadline, read.error());
+                            }
                             if (!read) return fail(read.error());
                             found_.read = Status{};
                           });
   }
 
+  // /health fails at once during an election, so it is asked again.
+  void ask_health(EventLoop::Instant deadline, const Error& refusal) {
+    const auto left = deadline - std::chrono::steady_clock::now();
+    if (left.count() <= 0) return fail(refusal);
+    round_.emplace(client_.channel().loop(), left);
+    ask_page(*round_, config_, found_.endpoint, "/health?exclude=NOSPACE",
+             [this, deadline, refusal](const Result<http::Response>& page) {
+               if (page && page->head.status == 200) {
+                 found_.read = Status{};
+                 return;
+               }
+               pause_.set(kHealthPause,
+                          [this, deadline, refusal] { ask_health(deadline, refusal); });
+             });
+  }
+
   void fail(const Error& error) { found_.read = Status{client_.explained(error)}; }
 
   client::Client& client_;
+  const ClientConfig config_;
+  const std::chrono::nanoseconds timeout_;
   client::CallOptions options_;
   Freshness found_;
   std::unique_ptr<client::Pending> call_;
+  std::optional<client::Round> round_;
+  Timer pause_;
 };
 
 }  // namespace
@@ -95,19 +130,22 @@ std::string Freshness::problem() const {
   if (is_corrupt()) return "it reports corruption";
   if (status && status->leader() == 0) return "it has no leader";
   const Error error = read->error();
-  if (client::is(error, client::kNotForLearner)) return "it is a learner";
+  if (client::is(error, client::kNotForLearner))
+    return "it is a learner that has not proved to be caught up";
   if (is_connected && client::may_lack_quorum(error.message)) {
     return "no quorum has confirmed its data in time";
   }
   return reason_of(error);
 }
 
-Freshness probe_freshness(Client& client, std::chrono::nanoseconds timeout) {
-  FreshnessProbe probe{client.core(), client.config().endpoints.front(),
-                       std::chrono::steady_clock::now() + timeout};
+Freshness probe_freshness(Client& client, EventLoop::Instant reached_by,
+                          std::chrono::nanoseconds timeout, Election election) {
+  FreshnessProbe probe{client.core(), client.config(), reached_by, timeout};
   probe.start();
-  client.loop().run_until(
-      [&] { return probe.is_over() || probe.lacks_leader() || client.is_interrupted(); });
+  client.loop().run_until([&] {
+    return probe.is_over() || (election == Election::not_awaited && probe.lacks_leader()) ||
+           client.is_interrupted();
+  });
   return probe.result();
 }
 
@@ -127,8 +165,9 @@ Outcome<std::vector<Freshness>> probe_freshness(EventLoop& loop, const ClientCon
       if (!tls) return bad_args(tls.error().message);
       options.tls = *tls;
     }
-    probes.emplace_back(clients.emplace_back(loop, std::move(options), config.login), endpoint,
-                        std::chrono::steady_clock::now() + timeout);
+    probes.emplace_back(clients.emplace_back(loop, std::move(options), config.login),
+                        config.for_member(endpoint), std::chrono::steady_clock::now() + timeout,
+                        timeout);
     probes.back().log_in_and_start();
   }
   loop.run_until([&] {

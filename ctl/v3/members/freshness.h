@@ -2,6 +2,10 @@
 //
 // A linearizable read proves that. A status cannot: a member that has just been cut off still names
 // its leader. The read needs no permission that a snapshot does not need.
+//
+// A learner refuses that read, and the learners of etcd do not tell where the voters are. But a
+// learner's /health makes the same read: it passes only once the learner has applied what the
+// leader had committed when it was asked.
 #pragma once
 
 #include <chrono>
@@ -26,8 +30,12 @@ struct Freshness {
   [[nodiscard]] std::string problem() const;
 };
 
-// Probes the client's only endpoint. Does not wait for an election.
-[[nodiscard]] Freshness probe_freshness(Client& client, std::chrono::nanoseconds timeout);
+enum class Election : bool { not_awaited, awaited };
+
+// Probes the client's only endpoint. The member must respond until `reached_by`, and then has
+// `timeout` to prove that it is current.
+[[nodiscard]] Freshness probe_freshness(Client& client, EventLoop::Instant reached_by,
+                                        std::chrono::nanoseconds timeout, Election election);
 
 // Probes all endpoints at once. If one is current, the others have only the dial timeout.
 Outcome<std::vector<Freshness>> probe_freshness(EventLoop& loop, const ClientConfig& config,

@@ -65,7 +65,10 @@ Outcome<std::string> SnapshotChoice::choose(const std::vector<Freshness>& member
   for (const Freshness& member : members) {
     if (const auto checked = check_cluster(member); !checked) return checked.error();
   }
-  const auto chosen = std::ranges::find_if(members, &Freshness::is_current);
+  auto chosen = std::ranges::find_if(members, [](const Freshness& member) {
+    return member.is_current() && !(member.status && member.status->islearner());
+  });
+  if (chosen == members.end()) chosen = std::ranges::find_if(members, &Freshness::is_current);
   if (chosen == members.end()) return no_current_member(members);
   return chosen->endpoint;
 }

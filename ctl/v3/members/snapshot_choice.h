@@ -11,8 +11,9 @@ namespace quorate::ctl::v3 {
 
 class SnapshotChoice {
  public:
-  // The endpoint of the first current member. Fails if there is none, or if the members of this
-  // call and the earlier ones may belong to different clusters. Requires: `members` is not empty.
+  // The endpoint of the first current voter, or else learner: etcd 3.4's learners refuse a
+  // snapshot. Fails if there is none, or if the members of this call and the earlier ones may
+  // belong to different clusters. Requires: `members` is not empty.
   Outcome<std::string> choose(const std::vector<Freshness>& members);
 
  private:

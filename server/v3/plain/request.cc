@@ -88,7 +88,7 @@ constexpr std::array kParameters{
                 return read_count(text, INT64_MAX, to.revision);
               }},
     Parameter{
-        "serializable", kReads, kFlagForm,
+        "serializable", kReads | bit(Action::snapshot), kFlagForm,
         [](std::string_view text, Request& to) { return read_flag(text, to.is_serializable); }},
     Parameter{"decode", bit(Action::read), kFlagForm,
               [](std::string_view text, Request& to) { return read_flag(text, to.is_decoded); }},
@@ -149,7 +149,8 @@ Status read_parameter(std::string_view pair, Request& request, Given& given) {
 }
 
 Error foreign_parameter(Action action, std::string_view name) {
-  constexpr std::array kSubjects{"reading a key", "listing a prefix", "a watch", "PUT", "DELETE"};
+  constexpr std::array kSubjects{"reading a key", "listing a prefix", "a watch",   "PUT",
+                                 "DELETE",        "decoding",         "a snapshot"};
   constexpr std::size_t kShownBytes = 64;
   std::string message = kSubjects[static_cast<std::size_t>(action)];
   message.append(" has no parameter '").append(name.substr(0, kShownBytes)).append("'");
@@ -269,7 +270,6 @@ Result<Request> parse_request(Verb verb, const net::RequestHead& head) {
 // Range cannot be ignored: wget would skip the bytes that it has, and append the rest of another
 // snapshot. Status 416 would tell curl and wget that their file is complete.
 Result<Request> parse_snapshot_request(const net::RequestHead& head) {
-  if (!head.query.empty()) return invalid("a snapshot takes no parameters");
   if (const auto range = head.headers->find("range"); !range.empty() && range != "bytes=0-") {
     return invalid(
         "each request takes a new snapshot, so a download cannot resume; delete the partial file, "
@@ -277,6 +277,8 @@ Result<Request> parse_snapshot_request(const net::RequestHead& head) {
   }
   Request request;
   request.action = Action::snapshot;
+  Given given;
+  if (const Status read = read_query(head.query, request, given); !read) return read.error();
   return request;
 }
 

@@ -1,4 +1,5 @@
 // GET /v3/maintenance/snapshot: one Snapshot call, whose blobs are the response's body.
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -69,7 +70,31 @@ class SnapshotDownload final : public Operation {
     SnapshotDownload& download_;
   };
 
+  // The Snapshot call copies whatever the member has. A download is a backup, so it must hold every
+  // write that was acknowledged before the request.
   void start() override {
+    if (request_.is_serializable) return call_snapshot();
+    services().replica.reads().confirm(
+        [self = boost::intrusive_ptr<SnapshotDownload>{this}](const Status& confirmed) {
+          if (!self->response_.exchange()->is_open()) return;
+          if (!confirmed) return self->refuse_stale("no quorum has confirmed its data");
+          if (self->is_corrupt()) return self->refuse_stale("it reports corruption");
+          self->call_snapshot();
+        });
+  }
+
+  [[nodiscard]] bool is_corrupt() const {
+    const auto alarms = services().replica.state().alarms().list(etcdserverpb::CORRUPT);
+    return services().is_corrupt ||
+           std::ranges::count(alarms, services().replica.config().id, &replica::Alarm::member) > 0;
+  }
+
+  void refuse_stale(const std::string& reason) {
+    response_.refuse({503, "this member's snapshot may be stale: " + reason +
+                               "; try another member, or add ?serializable to rescue its data"});
+  }
+
+  void call_snapshot() {
     CallContext caller = caller_;
     // The service checks the password of v2's root itself.
     if (has_only_v2_authentication(services())) caller.token = authorization_;

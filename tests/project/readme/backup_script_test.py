@@ -40,8 +40,8 @@ class BackupScriptTest(unittest.TestCase):
 
     def localised(self, text):
         """Moves the page's system paths into the test's directory."""
-        for name, path in {"/usr/local/bin": self.bin, "/var/backups/quorate": self.backups,
-                           "/etc/quorate": self.home}.items():
+        paths = {"/usr/local/bin": self.bin, "/var/backups/quorate": self.backups}
+        for name, path in paths.items():
             text = text.replace(name, shlex.quote(str(path)))
         # The programs under test must win over a Quorate in /usr/bin.
         own = shlex.quote(str(self.bin))
@@ -72,8 +72,8 @@ class BackupScriptTest(unittest.TestCase):
         self.server.start().put("app/name", "demo")
         self.save_context()
 
-    def backup(self, *words):
-        return self.execute(self.bin / "quorate-backup", "prod", "backups", *words)
+    def backup(self):
+        return self.execute(self.bin / "quorate-backup", "prod", "backups")
 
     def drill(self, *words, **variables):
         done = self.execute(self.bin / "quorate-drill", *words, **variables)
@@ -97,10 +97,10 @@ class BackupScriptTest(unittest.TestCase):
         (self.bin / name).write_text(f"#!/bin/bash\n{text}\n")
         (self.bin / name).chmod(0o755)
 
-    def check_backup_changes_nothing(self, message, *words):
+    def check_backup_changes_nothing(self, message):
         self.add_snapshots()
         before = self.files()
-        self.fails(self.backup(*words), message)
+        self.fails(self.backup(), message)
         self.assertEqual(self.files(), before)
 
     def test_cron_lines_print_nothing_with_mtls_and_a_password(self):
@@ -108,8 +108,9 @@ class BackupScriptTest(unittest.TestCase):
         self.server.url = self.server.url.replace("http:", "https:")
         (self.home / "password").write_bytes(b"two words\r\n")
         self.server.start(*flags, "--bcrypt-cost=4", f"--root-password-file={self.home}/password")
-        self.save_context("--cacert=ca.crt", "--cert=user.crt", "--key=user.key", "--user=root")
-        self.ctl("--context=prod", "put", "app/name", "demo", ETCDCTL_PASSWORD="two words")
+        self.save_context("--cacert=ca.crt", "--cert=user.crt", "--key=user.key", "--user=root",
+                          "--password-file=password")
+        self.ctl("--context=prod", "put", "app/name", "demo")
         [[_, nightly, weekly]] = [lines for _, kind, lines in PAGE.blocks() if kind == "text"]
         for line in (nightly, weekly):
             self.assertNotIn("%", line)  # cron would turn it into a newline
@@ -119,7 +120,7 @@ class BackupScriptTest(unittest.TestCase):
             self.assertEqual((self.backups / name).stat().st_mode & 0o077, 0)
             (self.backups / name).unlink()
         (self.home / "password").write_text("wrong")
-        self.check_backup_changes_nothing("authentication failed", "password")
+        self.check_backup_changes_nothing("authentication failed")
 
     def test_retention_keeps_the_newest_snapshots_and_other_files(self):
         self.start()
@@ -153,7 +154,7 @@ class BackupScriptTest(unittest.TestCase):
 
     def test_server_is_down(self):
         self.save_context(seconds=1)
-        self.check_backup_changes_nothing("cannot read from the cluster")
+        self.check_backup_changes_nothing("cannot save a snapshot")
 
     def test_member_has_no_quorum(self):
         members = [self.server, self.new_server("other")]
@@ -162,7 +163,7 @@ class BackupScriptTest(unittest.TestCase):
         self.server.await_ready().put("app/name")
         members[1].kill()
         self.save_context(seconds=1)
-        self.check_backup_changes_nothing("cannot read from the cluster")
+        self.check_backup_changes_nothing("may be stale")
 
     def test_save_cannot_write_its_file(self):
         self.start()

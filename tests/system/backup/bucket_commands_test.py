@@ -41,6 +41,17 @@ class CommandsTest(BucketCase):
                       self.fails("snapshot", "ls", url, AWS_ACCESS_KEY_ID="",
                                  AWS_SECRET_ACCESS_KEY=""))
 
+    def test_a_stale_snapshot_replaces_no_object(self):
+        url = f"s3://{self.bucket}/a.db"
+        self.succeeds(*self.save, url)
+        backup = self.read("a.db")
+        self.live.ask("maintenance/alarm",
+                      {"action": "ACTIVATE", "memberID": self.live.id(), "alarm": "CORRUPT"})
+        self.assertIn(f"written to {url}.stale.", self.fails(*self.save, url))
+        self.assertIn("may be stale", self.fails(*self.save, f"s3://{self.bucket}/a.d"))
+        self.assertEqual(self.keys(), ["a.d", "a.db", "a.db.stale"])
+        self.assertEqual(self.read("a.db"), backup)
+
     def test_a_save_into_a_folder_is_named_and_packed(self):
         self.succeeds(*self.save, self.url + "/", f"--recipients={self.recipient}")
         (key,) = self.keys()

@@ -3,6 +3,7 @@
 import contextlib
 import glob
 import socket
+from pathlib import Path
 
 from support.cases.cluster_case import ClusterCase
 from support.cases.member_case import main
@@ -12,6 +13,8 @@ from support.ctl import endpoints
 from support.etcd import needs_etcd
 from support.relay import Relay
 from support.waiting import paused, wait_for
+
+STALE = 10  # the exit status
 
 
 class PeerRelay(Relay):
@@ -53,11 +56,18 @@ class ChoiceTest(ClusterCase):
         self.file = self.path(f"saved-{status}.db")
         self.ctl("snapshot", "save", self.file, *flags, status=status,
                  ETCDCTL_ENDPOINTS=",".join(member.url for member in members))
-        self.assertEqual(glob.glob(self.file + "*"), [] if status else [self.file])
+        self.assertEqual(glob.glob(self.file + "*"), [self.file] if status in (0, STALE) else [])
         return self.stderr
 
     def saved_value(self):
         return self.ctl("snapshot", "get", self.file, "k").split()[1]
+
+    def voter_and_learner(self):
+        voter, learner = self.single(), self.member("b")
+        change_members(voter, "add", {"peerURLs": [learner.peer_url], "isLearner": True})
+        learner.forms([voter, learner], "--initial-cluster-state=existing")
+        learner.start()
+        return voter, learner
 
     def split_cluster(self, prepare=lambda member: None):
         """Returns the former leader, which is cut off and has k=old, and then the other two."""
@@ -89,13 +99,70 @@ class ChoiceTest(ClusterCase):
         self.assertIn(f"Skipping {stale.url}", self.save([stale, b, c]))
         self.assertEqual(self.saved_value(), "new")
         self.assertEqual(self.save([b]), "")
-        self.assertRegex(self.save([stale]), "Warning: .* stale: .*no (leader|quorum)")
+        self.assertRegex(self.save([stale], "--consistency=s"),
+                         "Warning: .* stale: .*no (leader|quorum)")
         self.assertEqual(self.saved_value(), "old")
         c.kill()
         self.assertIn(f"--endpoints={b.url}\n",
                       self.save([stale, c, b], "--command-timeout=1h", status=5))
-        self.assertIn("stale", self.save([b]))
+        self.assertIn("stale", self.save([b], status=STALE))
         self.assertEqual(self.saved_value(), "new")
+
+    def test_a_stale_snapshot_replaces_no_backup(self):
+        stale, b, _ = self.split_cluster()
+        self.save([b])
+        backup, save = self.file, (endpoints(stale), "--command-timeout=3s", "snapshot", "save")
+        self.assertEqual(self.ctl(*save, backup, status=STALE), "")
+        self.assertIn(f"written to {backup}.stale.", self.stderr)
+        self.assertEqual(self.saved_value(), "new")
+        self.file = backup + ".stale"
+        self.assertEqual(self.saved_value(), "old")
+        self.file = self.path("piped.db")
+        with open(self.file, "w", encoding="utf-8", errors="surrogateescape") as file:
+            file.write(self.ctl(*save, "-", status=STALE))
+        self.assertEqual(self.saved_value(), "old")
+
+    def test_a_backup_that_appears_during_a_stale_save_stays(self):
+        a, b = self.cluster("ab")
+        b.kill()
+        with paused(a.process):
+            save = self.terminal(self.quoratectl, endpoints(a), "snapshot", "save", "s.db",
+                                 "--command-timeout=1h")
+            wait_for("the save begins", lambda: glob.glob(self.path("s.db*")))
+            Path(self.path("s.db")).write_text("newer")
+        self.assertIn("s.db.stale", save.finish())
+        self.assertEqual(Path(self.path("s.db")).read_text(), "newer")
+
+    def test_a_single_endpoint_waits_for_an_election(self):
+        a, b = self.cluster("ab")
+        a.put("k", "v")
+        b.kill()
+        wait_for("the leader is lost", lambda: int(a.status().get("leader", 0)) == 0)
+        save = self.terminal(self.quoratectl, endpoints(a), "snapshot", "save", "s.db",
+                             "--dial-timeout=1h", "--command-timeout=1h")
+        wait_for("the save begins", lambda: glob.glob(self.path("s.db*")))
+        b.start()
+        self.assertNotIn("stale", save.finish())
+        self.assertEqual(save.process.returncode, 0)
+
+    def test_a_login_at_a_single_endpoint_outlasts_an_election(self):
+        members = self.cluster("abc", "--bcrypt-cost=4")
+        leader = leader_of(members)
+        self.enable_auth(leader)
+        follower = next(member for member in members if member is not leader)
+        with paused(leader.process):
+            self.save([follower], "--user=root:pw", "--dial-timeout=60s", "--command-timeout=60s")
+
+    def test_a_learner_is_current_only_while_the_leader_confirms_it(self):
+        voter, learner = self.voter_and_learner()
+        voter.put("k", "v")
+        if learner.status()["version"].startswith("3.4."):
+            self.assertIn("not supported for learner", self.save([learner], status=5))
+            return
+        self.assertEqual(self.save([learner]), "")
+        self.assertEqual(self.saved_value(), "v")
+        voter.kill()
+        self.assertIn("may be stale", self.save([learner], status=STALE))
 
     def test_root_saves_although_a_member_cannot_log_it_in(self):
         members = self.split_cluster(self.enable_auth)
@@ -130,10 +197,7 @@ class ChoiceTest(ClusterCase):
         self.assertEqual(glob.glob(self.path("s.db*")), [])
 
     def test_a_learner_is_skipped_and_a_full_quota_is_not(self):
-        voter, learner = self.single(), self.member("b")
-        change_members(voter, "add", {"peerURLs": [learner.peer_url], "isLearner": True})
-        learner.forms([voter, learner], "--initial-cluster-state=existing")
-        learner.start()
+        voter, learner = self.voter_and_learner()
         voter.ask("maintenance/alarm",
                   {"action": "ACTIVATE", "memberID": voter.id(), "alarm": "NOSPACE"})
         self.assertIn(f"Saving the snapshot of {voter.url}\n", self.save([learner, voter]))
@@ -142,6 +206,7 @@ class ChoiceTest(ClusterCase):
         a, b = self.cluster("ab")
         a.ask("maintenance/alarm", {"action": "ACTIVATE", "memberID": a.id(), "alarm": "CORRUPT"})
         self.assertIn(f"Saving the snapshot of {b.url}\n", self.save([a, b]))
+        self.assertIn("corruption", self.save([a], status=STALE))
 
     def test_endpoints_of_two_clusters_are_refused(self):
         a, b = self.single(), self.single("--bcrypt-cost=4", name="b")
@@ -175,6 +240,17 @@ class ProbeTest(ClusterCase):
             log = "".join(line for line in file if '"v2"' not in line)  # `auth enable` probes v2
         self.assertIn('"snapshot"', log)
         self.assertNotIn('"refused"', log.rpartition('"auth_enable"')[2])
+
+    def test_a_member_without_a_quorum_schedules_no_snapshot(self):
+        a, b = self.cluster("ab", "--backup-dir=" + self.path("backups"), "--backup-interval=1s")
+        a.await_line("made a backup")
+        b.kill()
+        a.await_line("no quorum has confirmed")
+        made = a.log().count("made a backup")
+        a.await_line("no quorum has confirmed", times=2)
+        self.assertEqual(a.log().count("made a backup"), made)
+        b.start()
+        a.await_line("made a backup", times=made + 1)
 
     def test_peer_ports_get_no_advice_for_a_rescue(self):
         url = self.single().peer_url

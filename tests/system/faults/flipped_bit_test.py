@@ -84,7 +84,9 @@ class FlippedBit(MemberCase):
 
                 revision = member.put(key, "new")
                 member.ask("kv/compaction", {"revision": revision, "physical": True})
-                self.assertEqual(ctl(*save).returncode, 0)
+                # The member reports corruption until it restarts.
+                self.assertEqual(ctl(*save).returncode, 10)
+                self.assertEqual(ctl("snapshot", "status", save[-1]).returncode, 0)
 
     def test_a_member_of_a_small_cluster_refuses_to_start_or_repairs_itself(self):
         members = self.filled("abc")

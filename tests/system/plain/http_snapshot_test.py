@@ -67,6 +67,15 @@ class SnapshotTest(AuditCase, SnapshotCase):
                        member.url + "/etcdserverpb.KV/Range"], [member.peer_url + "/leases"]):
             self.assertRegex(curl("-i", *words).decode().lower(), r"(?s) 405 .*\nallow: post\r")
 
+    def test_a_member_without_a_quorum_serves_only_a_rescue(self):
+        a, b = self.cluster("ab", "--bcrypt-cost=4")
+        enable_v3(a)
+        b.kill()
+        refusal = request(a, "GET", PATH, authorization=V3_ROOT)
+        self.assertEqual((refusal.status, "?serializable" in refusal.error()), (503, True))
+        self.assert_whole(request(a, "GET", PATH + "?serializable", authorization=V3_ROOT).body)
+        self.assertEqual(request(a, "GET", PATH + "?serializable").status, 401)
+
     def test_it_is_off_with_the_gateway(self):
         member = self.single("--enable-grpc-gateway=false")
         self.assertEqual(request(member, "GET", PATH).status, 404)

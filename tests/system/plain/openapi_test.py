@@ -115,9 +115,13 @@ class OpenApiTest(MemberCase):
     def test_each_response_of_a_snapshot_occurs(self):
         path = "/v3/maintenance/snapshot"
         replies = [request(self.server, "GET", path), request(self.server, "GET", path + "?x")]
+        alarm = {"memberID": self.server.id(), "alarm": "CORRUPT"}
+        self.server.ask("maintenance/alarm", {"action": "ACTIVATE", **alarm})
+        stale = request(self.server, "GET", path)
+        self.server.ask("maintenance/alarm", {"action": "DEACTIVATE", **alarm})
         enable_v3(self.server)
         replies += [request(self.server, "GET", path, authorization=login)
-                    for login in ("", basic("ann", "pw"))]
+                    for login in ("", basic("ann", "pw"))] + [stale]
         described = DOCUMENT["paths"][path]["get"]["responses"]
         self.assertEqual([(str(each.status), each.headers["content-type"]) for each in replies],
                          [(status, *resolved(each)["content"])

@@ -8,6 +8,7 @@
 #include "common/sys/thread_priority.h"
 #include "server/backend/sqlite/sqlite.h"
 #include "server/backend/tables/manifest.h"
+#include "server/replica/base/errors.h"
 #include "server/replica/replica.h"
 #include "server/runtime/part_settings.h"
 
@@ -242,8 +243,18 @@ void Backups::tick(replica::Replica& replica) {
   }
   is_busy_ = true;
   const auto trigger = is_due ? backup::Trigger::schedule : backup::Trigger::gap;
-  // The snapshot must hold every change that was acknowledged before now.
-  replica.when_written([this, trigger] { thread_->post([this, trigger] { make(trigger); }); });
+  // The snapshot must hold every change that was acknowledged before now. A member that is cut off
+  // would put today's date on old data, and push its earlier snapshots out of --backup-keep.
+  replica.reads().confirm([this, &replica, trigger](const Status& confirmed) {
+    if (confirmed.error() == replica::stopped()) return;
+    if (!confirmed) {
+      is_busy_ = false;
+      return failed(
+          {Code::unavailable, "no quorum has confirmed that this member's data is current"},
+          archiver_ ? kReopenAfter : kRetryAfter);
+    }
+    replica.when_written([this, trigger] { thread_->post([this, trigger] { make(trigger); }); });
+  });
 }
 
 // Disks are mounted and unmounted, and scripts delete files from under the server. Without an

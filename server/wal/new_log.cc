@@ -38,6 +38,21 @@ Status append_to_closed_log(Disk& disk, const Clock& clock, const Options& optio
   return write_batch(writer, batch);
 }
 
+Status erase_closed_log(Disk& disk, const Clock& clock, const Options& options, Index durable) {
+  auto recovered = recover(disk, options.dir);
+  if (!recovered) return recovered.error();
+  const std::optional<Index> witness = recovered->start.witness.index();
+  if (durable < (witness ? witness->prev() : recovered->start.end.last_index)) {
+    return Error{Code::failed_precondition,
+                 "the backend lacks some of them. Start the member, and run defrag on it"};
+  }
+  Writer writer{disk, clock, options, std::move(recovered->start)};
+  if (const auto sealed = writer.seal(); !sealed) return sealed.error();
+  Status erased = writer.release_sealed();
+  while (erased && writer.has_useless_segment()) erased = writer.recycle_oldest();
+  return erased ? writer.check_erased() : erased;
+}
+
 Result<Contents> read_closed_log(const std::filesystem::path& dir) {
   PosixDisk disk;
   auto reader = LogReader::open(disk, dir);

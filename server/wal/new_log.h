@@ -18,6 +18,11 @@ Status write_new_log(Disk& disk, const Clock& clock, const Options& options,
 [[nodiscard]] Status append_to_closed_log(Disk& disk, const Clock& clock, const Options& options,
                                           const raft::Persist& batch);
 
+// Does what Wal::seal() and Wal::erase_sealed() do. The backend durably holds the entries up to
+// `durable`; fails if that is too little. Requires: nobody has the WAL open.
+[[nodiscard]] Status erase_closed_log(Disk& disk, const Clock& clock, const Options& options,
+                                      Index durable);
+
 // Leaves the files as they are. Wal::open would cut off a torn write.
 [[nodiscard]] Result<Contents> read_closed_log(const std::filesystem::path& dir);
 

@@ -132,6 +132,7 @@ Result<Recovered> recover(Disk& disk, const std::filesystem::path& dir) {
   contents.ignored_files = directory.ignored;
   start.identity = contents.identity;
   start.start_index = contents.start_index;
+  start.witness.follow(contents.start_term, contents.entries);
   start.preallocator = directory.preallocator;
   start.file = std::move(tail->file);
   start.offset = extent->end;

@@ -247,6 +247,37 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     recycle_what_is_useless();
   }
 
+  template <class T>
+  void report(Callback<void(T)> done, T result) {
+    disk_bytes = writer->disk_bytes();
+    around.executor.post([done = std::move(done), result = std::move(result)]() mutable {
+      done(std::move(result));
+    });
+  }
+
+  void seal(Callback<void(Result<Index>)> done) {
+    if (is_closing || has_failed) return;
+    Result<Index> last = writer->seal();
+    if (!last && !is_disk_full(last.error())) return fail(last.error());
+    report(std::move(done), std::move(last));
+  }
+
+  void erase_sealed(Callback<void(Status)> done) {
+    if (is_closing || has_failed) return;
+    Status released = writer->release_sealed();
+    if (released) return remove_sealed(std::move(done));
+    if (!is_disk_full(released)) return fail(released.error());
+    report(std::move(done), std::move(released));
+  }
+
+  // Removes one segment at a time, so that groups can be written in between.
+  void remove_sealed(Callback<void(Status)> done) {
+    if (is_closing || has_failed) return;
+    if (!writer->has_useless_segment()) return report(std::move(done), writer->check_erased());
+    if (auto recycled = writer->recycle_oldest(); !recycled) return fail(recycled.error());
+    post([done = std::move(done)](State& self) mutable { self.remove_sealed(std::move(done)); });
+  }
+
   void recycle_what_is_useless() {
     if (!writer->has_useless_segment() || std::exchange(recycle_is_posted, true)) return;
     post<&State::recycle_oldest>();
@@ -384,6 +415,17 @@ void Wal::release(Index index) {
   state_->post([index](State& state) { state.release(index); });
 }
 
+void Wal::seal(Callback<void(Result<Index>)> done) {
+  thread_checker_.check();
+  state_->post([done = std::move(done)](State& state) mutable { state.seal(std::move(done)); });
+}
+
+void Wal::erase_sealed(Callback<void(Status)> done) {
+  thread_checker_.check();
+  state_->post(
+      [done = std::move(done)](State& state) mutable { state.erase_sealed(std::move(done)); });
+}
+
 void Wal::keep_after(std::optional<Index> index) {
   thread_checker_.check();
   state_->post([index](State& state) {
@@ -422,6 +464,12 @@ void Wal::dump(std::ostream& out) const {
   thread_checker_.check();
   out << "wal dir=" << state_->options.dir.string() << " appends=" << state_->appends_asked
       << " done=" << state_->appends_done << " disk_bytes=" << state_->disk_bytes << "\n";
+}
+
+void log_erasure(const Log& log, const Status& erased) {
+  if (erased) return log.info("defragment removed the old entries of the WAL");
+  log.info("defragment left old entries in the WAL, so bytes of compacted values may remain",
+           {{"reason", erased.error().message}});
 }
 
 }  // namespace quorate::wal

@@ -108,6 +108,17 @@ class Wal {
   // Requires: the WAL holds `index` durably too (raft hands out nothing else to apply).
   void release(Index index);
 
+  // These two remove the bytes of all entries so far from the disk. `done` runs on the main thread.
+  //
+  // Begins a new segment in a new file, and deletes the preallocated files, which may be recycled
+  // segments. The earlier segments are now sealed: they will be deleted, and not recycled. Reports
+  // the last entry in them. Fails if the disk is full.
+  void seal(Callback<void(Result<Index>)> done);
+  // Releases the sealed segments. Only the witness stays (witness.h). Fails if a segment remains,
+  // because of keep_after() or a full disk.
+  // Requires: the last seal() has succeeded, and its index may be released.
+  void erase_sealed(Callback<void(Status)> done);
+
   // Entries after this index stay readable when they are released, until the WAL is closed.
   // Nothing: none does. A full disk may drop them sooner; fetch() then fails.
   void keep_after(std::optional<Index> index);
@@ -138,6 +149,9 @@ class Wal {
   mutable ThreadChecker thread_checker_;
   std::shared_ptr<State> state_;  // shared with the tasks posted to the wal thread
 };
+
+// Tells the operator whether a defragmentation has cleaned the WAL.
+void log_erasure(const Log& log, const Status& erased);
 
 struct Wal::Opened {
   std::unique_ptr<Wal> wal;

@@ -1,6 +1,7 @@
 #include "server/wal/writer.h"
 
 #include <algorithm>
+#include <array>
 
 #include "common/ensure.h"
 
@@ -39,6 +40,7 @@ Writer::Writer(Disk& disk, const Clock& clock, const Options& options, Start sta
       end_{start.end},
       floor_{start.start_index},
       segments_{std::move(start.segments)},
+      witness_{std::move(start.witness)},
       preallocator_{disk, options.dir, std::move(start.preallocator)},
       file_{std::move(start.file)},
       offset_{start.offset},
@@ -132,11 +134,14 @@ void Writer::follow(const raft::Persist& batch) {
     end_.last_index = batch.snapshot->index;
     end_.last_term = batch.snapshot->term;
     floor_ = batch.snapshot->index;
+    witness_.forget();
   }
   if (!batch.entries.empty()) {
     const auto first = batch.entries.front().index;
     ENSURE(first > floor_);
     ENSURE(first <= end_.last_index.next());
+    const bool is_appended = first == end_.last_index.next();
+    witness_.follow(is_appended ? std::optional{end_.last_term} : std::nullopt, batch.entries);
     end_.last_index = batch.entries.back().index;
     end_.last_term = batch.entries.back().term;
   }
@@ -216,12 +221,15 @@ std::uint32_t Writer::first_segment_with(Index index) const {
 bool Writer::has_useless_segment() const {
   if (is_sync_due_) return false;
   if (!kept_.empty() && !is_wanted(kept_.front().last)) return true;
+  // A sealed segment may end with overwritten entries, whose indexes the log has yet to reach.
+  if (segments_.front().sequence <= sealed_.sequence && sealed_.last <= released_) return true;
   return segments_.size() > 1 && segments_[1].last_before <= released_;
 }
 
 Status Writer::recycle_oldest() {
   ENSURE(has_useless_segment());
   const auto recycle = [this](const std::string& name, const Segment& segment) {
+    if (segment.sequence <= sealed_.sequence) return sync_after(disk_.remove(options_.dir / name));
     return sync_after(
         preallocator_.recycle(options_.dir / name, segment.bytes, next_segment_bytes()));
   };
@@ -247,6 +255,40 @@ Status Writer::recycle_oldest() {
   return sync_after(renamed);
 }
 
+// A crash at any point leaves a whole WAL: this only begins a segment, whose head has the hard
+// state.
+Result<Index> Writer::seal() {
+  if (auto removed = sync_after(preallocator_.remove_larger(0)); !removed) return removed.error();
+  const Sealed sealed{segments_.back().sequence, end_.last_index};
+  if (auto begun = begin_small_segment(); !begun) return begun.error();
+  sealed_ = sealed;
+  return sealed.last;
+}
+
+// The batch is atomic, and leaves the same end of the log whether the older segments are there or
+// not. So they can go one by one afterwards.
+Status Writer::release_sealed() {
+  ENSURE(sealed_.sequence != 0);
+  if (const auto index = witness_.index(); index && *index <= sealed_.last) {
+    const raft::Persist batch = witness_.batch();
+    const std::array batches{&batch};
+    if (auto space = make_space(batches); !space) return space;
+    if (auto written = write(batches); !written) {
+      return Error{Code::unavailable, written.error().message};  // fatal on a full disk too
+    }
+  }
+  release(sealed_.last);
+  return {};
+}
+
+Status Writer::check_erased() const {
+  if (is_sync_due_ || segments_.front().sequence <= sealed_.sequence) {
+    return Error{Code::resource_exhausted, "the disk is full"};
+  }
+  if (kept_.empty() || kept_.front().segment.sequence > sealed_.sequence) return {};
+  return Error{Code::failed_precondition, "they are kept for a member that lags or is absent"};
+}
+
 bool Writer::has_file_above(std::uint64_t bytes) const {
   return segments_.back().bytes > bytes || preallocator_.largest_bytes() > bytes;
 }
@@ -266,14 +308,19 @@ Status Writer::shrink() {
   const Status removed = sync_after(preallocator_.remove_larger(quiet_segment_bytes()));
   if (!removed) return removed;
   if (segments_.back().bytes <= quiet_segment_bytes()) return {};
+  const Status begun = begin_small_segment();
+  return is_disk_full(begun) ? Status{} : begun;
+}
+
+Status Writer::begin_small_segment() {
   const auto bytes = first_segment_bytes();
   for (bool is_ready = false; !is_ready;) {
     const auto prepared = preallocator_.prepare(bytes);
-    if (!prepared) return {};  // the disk is full; nothing has changed, and the WAL goes on
+    // Nothing has changed, and the WAL goes on.
+    if (!prepared) return Error{Code::resource_exhausted, prepared.error().message};
     is_ready = *prepared;
   }
-  const Status begun = begin_segment(bytes);
-  return is_disk_full(begun) ? Status{} : begun;
+  return begin_segment(bytes);
 }
 
 bool Writer::wants_preallocation() const {

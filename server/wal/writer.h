@@ -14,6 +14,7 @@
 #include "server/wal/group_builder.h"
 #include "server/wal/segment_preallocator.h"
 #include "server/wal/wal.h"
+#include "server/wal/witness.h"
 
 namespace quorate::wal {
 
@@ -38,6 +39,7 @@ class Writer {
     Index start_index;             // nothing up to here is ever rewritten
     std::deque<Segment> segments;  // oldest first
     std::vector<PreallocatedFile> preallocator;
+    Witness witness;
     // The position at which the newest segment continues.
     std::unique_ptr<DiskFile> file;
     std::uint64_t offset = 0;
@@ -68,6 +70,14 @@ class Writer {
   // segments. A full disk cancels keep_after() instead. Requires: has_useless_segment().
   Status recycle_oldest();
 
+  // See Wal::seal(). After Code::resource_exhausted from these two, the WAL can go on.
+  Result<Index> seal();
+  // Writes the witness again if it is in a sealed segment, and then makes those segments useless.
+  // Requires: the backend durably holds the entries that the WAL loses by that.
+  Status release_sealed();
+  // Fails while a sealed segment may be on the disk.
+  [[nodiscard]] Status check_erased() const;
+
   // Repeats a sync that a full disk has refused, if there is one.
   Status sync_directory();
 
@@ -97,6 +107,8 @@ class Writer {
   // If it fails for a full disk, the segments stay as they are.
   Status begin_segment(std::uint64_t bytes);
   Status begin_segment_for(Batches batches);
+  // Like begin_segment(), but any failure to prepare the file counts as a full disk.
+  Status begin_small_segment();
   // Syncs the directory if `changed` has succeeded. On a full disk, the sync stays due.
   Status sync_after(const Status& changed);
   [[nodiscard]] std::uint64_t largest_segment_bytes() const;
@@ -117,6 +129,11 @@ class Writer {
   Index released_;
   Index floor_;  // nothing up to here is ever rewritten: it was released, or is in the snapshot
   std::deque<Segment> segments_;
+  Witness witness_;
+  struct Sealed {
+    std::uint32_t sequence = 0;  // of the newest sealed segment
+    Index last;                  // the WAL's last entry at that time
+  } sealed_;
   std::optional<Index> kept_after_;
   struct Kept {
     Segment segment;

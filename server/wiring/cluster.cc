@@ -50,6 +50,8 @@ Cluster::Cluster(Runtime& runtime, Storage& storage, const bootstrap::Start& sta
       version_monitor_{replica_, peers_},
       auto_compactor_{runtime.config.compaction, replica_, runtime.clock, runtime.log},
       size_compactor_{runtime, replica_},
+      defragmenter_(storage.backend(), *storage.data().wal, replica_, *backups_, runtime.clock,
+                    runtime.log),
       disk_monitor_{runtime, wal_, replica_, step_down_},
       watch_(
           runtime, start.self(), start.probe_options(), replica_, [this] { removed(); },
@@ -68,8 +70,10 @@ void Cluster::restore_state() {
   const replica::BackendSize size = state.size;
   state = {};
   if (storage_.data().is_index_saved) index_saver_.note_saved();
-  storage_.backend().on_checkpoint(
-      [this](const replica::BackendWritten& written) { replica_.backend_advanced(written); });
+  storage_.backend().on_checkpoint([this](const replica::BackendWritten& written) {
+    replica_.backend_advanced(written);
+    defragmenter_.note_durable(written.durable);
+  });
   storage_.backend().on_hidden_limit([this] { disk_monitor_.tick(); });
   // Return the memory that was used to read the WAL and the rows.
   release_free_heap();
@@ -135,6 +139,7 @@ void Cluster::end_turn() {
   if (has_stopped_) return;
   disk_monitor_.end_turn();
   size_compactor_.end_turn();
+  defragmenter_.end_turn();
 }
 
 void Cluster::removed() {
@@ -172,6 +177,7 @@ void Cluster::flush_backend() {
 
 void Cluster::close() {
   watch_.stop();
+  defragmenter_.close();
   backups_.reset();
   disk_monitor_.stop();
   index_saver_.close();

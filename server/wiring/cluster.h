@@ -19,6 +19,7 @@
 #include "server/wiring/tasks/backups.h"
 #include "server/wiring/tasks/cluster_version_monitor.h"
 #include "server/wiring/tasks/cluster_watch.h"
+#include "server/wiring/tasks/defragmenter.h"
 #include "server/wiring/tasks/disk_monitor.h"
 #include "server/wiring/tasks/index_saver.h"
 #include "server/wiring/tasks/leader_step_down.h"
@@ -64,6 +65,7 @@ class Cluster {
   // Requires: close() was not called.
   [[nodiscard]] const Backups& backups() const { return *backups_; }
   [[nodiscard]] Backups& backups() { return *backups_; }
+  [[nodiscard]] replica::MaintenancePort& maintenance() { return defragmenter_; }
   // Why the replica has halted, if it has.
   [[nodiscard]] const std::optional<std::string>& halted() const { return loop_tasks_.halted(); }
   // True if it has halted because a majority has another history.
@@ -94,6 +96,7 @@ class Cluster {
   ClusterVersionMonitor version_monitor_;
   AutoCompactor auto_compactor_;
   SizeCompactor size_compactor_;
+  Defragmenter defragmenter_;
   DiskMonitor disk_monitor_;
   ClusterWatch watch_;
   bool has_stopped_ = false;

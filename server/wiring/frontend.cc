@@ -57,7 +57,7 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
       response_budget_{runtime.config.limits.client_memory_bytes, listeners.limits.wait_timeout,
                        runtime.timers, runtime.config.resources.memory_bytes},
       inspector_{runtime, listeners, cluster, auditing, shed_lately_},
-      services_{make_services(storage)},
+      services_{make_services(cluster)},
       v2_context_{.replica = replica_,
                   .passwords = *passwords_,
                   .response_budget = response_budget_,
@@ -156,10 +156,10 @@ void Frontend::check_peers(std::function<void(const std::string&)> done) {
   });
 }
 
-v3::Services Frontend::make_services(Storage& storage) {
+v3::Services Frontend::make_services(Cluster& cluster) {
   const config::Config& config = runtime_.config;
   return {.replica = replica_,
-          .maintenance = storage.backend(),
+          .maintenance = cluster.maintenance(),
           .passwords = *passwords_,
           .budget = response_budget_,
           .limits = {.txn_ops_max = static_cast<int>(config.limits.max_txn_ops),

@@ -65,7 +65,7 @@ class Frontend {
   void measure_memory();
   [[nodiscard]] std::size_t process_bytes();
   void check_peers(std::function<void(const std::string&)> done);
-  [[nodiscard]] v3::Services make_services(Storage& storage);
+  [[nodiscard]] v3::Services make_services(Cluster& cluster);
   [[nodiscard]] v3::HandlerSources handler_sources(backend::Backend& backend, Cluster& cluster);
 
   Runtime& runtime_;

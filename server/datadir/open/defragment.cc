@@ -4,12 +4,47 @@
 #include <stdexcept>
 #include <string>
 
+#include "common/fs/posix_disk.h"
+#include "server/backend/snapshot/snapshot_meta.h"
 #include "server/backend/start_reserve.h"
 #include "server/backend/vacuum.h"
+#include "server/datadir/agreement.h"
+#include "server/datadir/backend_facts.h"
 #include "server/datadir/directory_lock.h"
 #include "server/datadir/etcd/take_over.h"
+#include "server/wal/new_log.h"
 
 namespace quorate::datadir {
+namespace {
+
+// Requires: the backend is durable.
+Status erase_old_entries(const Layout& place, ExclusiveLock& lock,
+                         const backend::SnapshotMeta& meta) {
+  if (!has_log(place)) {
+    return Error{Code::not_found,
+                 "the WAL is not in the data directory. Start the member, and run defrag on it"};
+  }
+  auto contents = wal::read_closed_log(place.wal);
+  if (!contents) return contents.error();
+  // A start recognizes a new or restored member by this WAL, which holds no client's write.
+  const auto& entries = contents->entries;
+  if ((entries.empty() ? contents->start_term : entries.back().term) <= Term{1}) return {};
+  const raft::Restored log{.hard_state = contents->hard_state,
+                           .start_index = contents->start_index,
+                           .start_term = contents->start_term,
+                           .entries = std::move(contents->entries),
+                           .applied = meta.applied};
+  if (Status continued = check_continuation(place, log, meta.term); !continued) return continued;
+  if (cluster_of_backend(place.backend) != contents->identity.cluster) {
+    return Error{Code::failed_precondition, "the WAL may belong to another cluster"};
+  }
+  // The new segment must belong to the directory's owner, also if root runs this.
+  if (Status held = lock.hold_directories(place); !held) return held;
+  PosixDisk disk;
+  return wal::erase_closed_log(disk, SystemClock{}, {.dir = place.wal}, meta.applied);
+}
+
+}  // namespace
 
 Status defragment(const Layout& place, const Log& log) {
   std::error_code error;
@@ -41,6 +76,8 @@ Status defragment(const Layout& place, const Log& log) {
     }
     (void)file.writer().checkpoint();  // makes the rename durable
     file.writer().truncate_write_ahead();
+    const backend::SnapshotMeta meta = backend::meta_of(file.writer().database());
+    wal::log_erasure(log, erase_old_entries(place, **lock, meta));
     return {};
   } catch (const std::runtime_error& failed) {
     return Error{Code::unavailable, failed.what()};

@@ -43,6 +43,10 @@ class Archiver {
   // The newest revision that was synced while the archive had a snapshot to start from. 0 until the
   // first sync after begin().
   [[nodiscard]] Revision restorable_revision() const { return restorable_revision_; }
+  // False while a batch with an entry up to `index` waits for its sync.
+  [[nodiscard]] bool has_synced(Index index) const {
+    return unsynced_.empty() || unsynced_.front().block->head.after >= index;
+  }
   // Why the archive does not keep up with the member. Empty while it does.
   [[nodiscard]] std::string failure() const;
   // Empty unless the last write has failed.

@@ -43,6 +43,12 @@ class Backups {
   // Call repeatedly after that. True while the last changes are on their way to the bucket.
   [[nodiscard]] bool is_finishing() { return uploader_ && uploader_->continue_stop(); }
 
+  // Requires: the backend has the entries up to `index`.
+  [[nodiscard]] bool has_archived(Index index) const {
+    return (!archiver_ || archiver_->has_synced(index)) &&
+           (!uploader_ || uploader_->has_spooled(index));
+  }
+
   struct Report {
     backup::Point newest{};  // all zero: there is no snapshot
     std::uint64_t newest_bytes = 0;

@@ -42,6 +42,11 @@ class Uploader {
   void begin_stop(replica::Replica& replica);
   [[nodiscard]] bool continue_stop();
 
+  // See Archiver::has_synced().
+  [[nodiscard]] bool has_spooled(Index index) const {
+    return !archiver_ || archiver_->has_synced(index);
+  }
+
   // These two are as of now, not of the last tick.
   struct Report {
     std::optional<backup::Stored> snapshot;  // the newest one

@@ -8,11 +8,15 @@ import shutil
 import subprocess
 
 from support.cases.member_case import MemberCase, main
+from support.cluster import lead, leader_of, start_all
 from support.cluster_member import await_same_hash, change_members, write_again
 from support.ctl import CTL, ctl_output, endpoints, run_ctl
 from support.encoding import b64
+from support.waiting import wait_for
 
 SECRET = "hunter2."
+ERASED = "defragment removed the old entries of the WAL"
+SENT = "sending database snapshot"
 MANUAL = (pathlib.Path(__file__).parents[3] / "docs/kubernetes.md").read_text()
 RECIPE, PROOF = re.search(r"(?s)To remove the plain text:.*?```sh(.*?)```.*?logs `(.*?)`",
                           MANUAL).groups()
@@ -37,6 +41,22 @@ def compact(member):
                                  "physical": True})
 
 
+def defrag(*members):
+    ctl_output(endpoints(*members), "defrag", "--command-timeout=60s")
+
+
+def write_secrets(members, megabytes=0):
+    """Overwrites and compacts them. Ends when all members have applied that, and are idle."""
+    for number in range(4 * megabytes):
+        members[0].put("large", SECRET * 32_768 + str(number))
+    for text in (SECRET, "cipher.."):
+        for key, repeats in (("secret/1", 1), ("secret/100", 100), ("large", 2000)):
+            members[0].put(key, text * repeats)
+    compact(members[0])
+    for member in members:
+        member.get("secret/1")
+
+
 class PlainTextTest(MemberCase):
     def member_with_secrets_in_merged_pages(self):
         """SQLite leaves the bytes of moved rows behind. The gaps are below 2% of the store."""
@@ -54,34 +74,109 @@ class PlainTextTest(MemberCase):
             put_together(member, [(f"secret/{first + each}", "c" * 300) for each in range(100)])
         return member
 
-    def check_backend_is_clean(self, member, log):
-        self.assertEqual({name for name in files_with_secret(member.directory)
-                          if not name.endswith(".wal")}, set())
+    def check_is_clean(self, member, log):
+        self.assertEqual(files_with_secret(member.directory), set())
         self.assertIn(PROOF, log)
+        self.assertIn(ERASED, log)
 
     def test_the_recipe_cleans_merged_pages(self):
         member = self.member_with_secrets_in_merged_pages()
         subprocess.run(["sh", "-ec", 'quoratectl() { "$0" "$ENDPOINTS" "$@"; }' + RECIPE, CTL],
                        env={**os.environ, "ENDPOINTS": endpoints(member)}, check=True)
-        member.await_line("finished defragment")
-        self.check_backend_is_clean(member, member.log())
+        member.await_line(ERASED)
+        self.check_is_clean(member, member.log())
 
     def test_defrag_of_a_stopped_member_cleans_merged_pages(self):
         member = self.member_with_secrets_in_merged_pages()
         compact(member)
         member.stop()
         done = run_ctl("defrag", f"--data-dir={member.directory}", status=0)
-        self.check_backend_is_clean(member, done.stderr)
+        self.check_is_clean(member, done.stderr)
+        self.assertEqual(member.start().get("secret/0"), "c" * 300)
 
     def overwrite_secrets(self, members):
-        for text in (SECRET, "cipher.."):
-            for repeats in (1, 100, 2000):  # within a page, and in overflow pages
-                revision = members[0].put(f"secret/{repeats}", text * repeats)
-        ctl_output(endpoints(members[0]), "compact", "--physical", str(revision))
-        await_same_hash(members)
-        ctl_output(endpoints(members[0]), "defrag", "--cluster", "--command-timeout=60s")
+        write_secrets(members)
+        defrag(*members)
         for member in members:
-            self.assertEqual(files_with_secret(member.directory), {"00000001.wal"})
+            member.await_line(ERASED)  # after an election, it comes later than the response
+            self.assertEqual(files_with_secret(member.directory), set())
+
+    def test_defrag_cleans_recycled_segments_and_keeps_the_term(self):
+        member = self.single(f"--wal-dir={self.path('wal')}", "--wal-segment-bytes=1048576")
+        write_secrets([member], megabytes=6)
+        wait_for("a recycled segment has the secret", lambda: any(
+            name.startswith("spare-") for name in files_with_secret(self.path("wal"))))
+        term = int(member.status()["raftTerm"])
+        defrag(member)
+        self.assertEqual(files_with_secret(self.directory), set())
+        member.kill()
+        self.assertEqual(member.start().get("secret/1"), "cipher..")
+        self.assertGreater(int(member.status()["raftTerm"]), term)
+
+    def test_a_member_that_takes_writes_cleans_its_wal_too(self):
+        member = self.single()
+        write_secrets([member])
+        with subprocess.Popen([CTL, endpoints(member), "defrag", "--command-timeout=60s"],
+                              stdout=subprocess.DEVNULL) as run:
+            wait_for(ERASED, lambda: member.put("colour", "blue") and ERASED in member.log())
+        self.assertEqual((run.returncode, files_with_secret(member.directory)), (0, set()))
+        member.put("colour", "green")
+        member.kill()
+        self.assertEqual(member.start().get("colour"), "green")
+
+    def test_an_absent_member_neither_holds_defrag_up_nor_needs_a_snapshot(self):
+        members = self.cluster("abc")
+        leader = leader_of(members)
+        absent, follower = (each for each in members if each is not leader)
+        absent.stop()
+        sent = leader.log().count(SENT)
+        write_secrets([leader, follower])
+        defrag(leader, follower)
+        leader.await_line(ERASED)
+        follower.await_line(ERASED)
+        self.assertEqual(files_with_secret(self.directory), set())
+        self.assertEqual(absent.start().get("secret/1"), "cipher..")
+        self.assertEqual(leader.log().count(SENT), sent)
+
+    def test_a_leader_that_restarts_after_defrag_sends_no_snapshot(self):
+        members = self.cluster("abc")
+        leader, follower, other = members
+        lead(leader, members)
+        write_secrets(members)
+        defrag(leader)
+        for member in (other, follower):
+            member.stop()
+        leader.kill()
+        sent = leader.log().count(SENT)
+        follower.flags.append("--election-timeout=50000")
+        start_all([leader, follower])
+        self.assertIs(leader_of([leader, follower]), leader)
+        self.assertEqual(follower.get("secret/1"), "cipher..")
+        self.assertEqual(leader.log().count(SENT), sent)
+
+    def test_a_cleaned_directory_still_rescues_its_cluster(self):
+        members = self.cluster("abc")
+        self.overwrite_secrets(members)
+        for member in members:
+            member.kill()
+        self.assertEqual(ctl_output("snapshot", "get", members[0].directory, "secret/1"),
+                         "secret/1\ncipher..\n")
+        ctl_output("migrate", "to-etcd", f"--data-dir={members[1].directory}")
+        for member in members[1:]:
+            self.assertEqual(member.start("--force-new-cluster").get("secret/1"), "cipher..")
+            member.stop()
+
+    def test_defrag_keeps_entries_until_they_are_archived(self):
+        pathlib.Path(self.path("backups")).touch()  # so the directory cannot be made
+        member = self.single(f"--backup-dir={self.path('backups')}", "--backup-continuous")
+        write_secrets([member])
+        defrag(member)
+        member.await_line("they are not archived yet")
+        self.assertEqual(files_with_secret(self.directory), {"00000001.wal"})
+        os.remove(self.path("backups"))
+        member.await_line(ERASED)
+        self.assertEqual(files_with_secret(member.directory), set())
+        self.assertIn("00000001.changes", files_with_secret(self.path("backups")))
 
     def test_a_restored_snapshot_has_no_compacted_values(self):
         old = self.single()

@@ -5,6 +5,7 @@ test(
     'crash_test.cc',
     'corruption_test.cc',
     'dump_test.cc',
+    'erase_test.cc',
     'failure_test.cc',
     'fetch_test.cc',
     'format_test.cc',

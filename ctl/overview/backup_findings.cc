@@ -25,12 +25,12 @@ void check_bucket(const ClusterState& state, const MemberState& member, const Bu
   if (bucket.has_dropped_encryption) {
     findings.push_back(
         {Health::warning, "backup",
-         fmt::format("The backups of {} are not encrypted, although {} holds encrypted ones.",
+         fmt::format("{} has no --backup-recipients, so it uploads nothing to {}, which holds "
+                     "encrypted backups.",
                      shown(member.name), shown(bucket.url)),
-         "Restart all members with --backup-recipients, then delete the unencrypted objects. To "
-         "stop encrypting, give all members another prefix in --backup-url."});
-  }
-  if (!bucket.is_encrypted && does_another_encrypt) {
+         "Restart all members with that flag. To stop encrypting, give all members another prefix "
+         "in --backup-url."});
+  } else if (!bucket.is_encrypted && does_another_encrypt) {
     findings.push_back(
         {Health::warning, "backup",
          fmt::format("The members differ: {} has no --backup-recipients, so it adds nothing to "

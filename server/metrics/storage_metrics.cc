@@ -83,8 +83,8 @@ Backup::Backup(Registry& r)
                       "Interval between snapshots for --backup-url. 0 if changes are uploaded "
                       "continuously, or not at all."},
       encryption_dropped{r, "quorate_backup_encryption_dropped",
-                         "1 if uploads are not encrypted, although --backup-url holds encrypted "
-                         "backups, 0 otherwise."},
+                         "1 if nothing is uploaded, because --backup-url holds encrypted backups "
+                         "and --backup-recipients is missing, 0 otherwise."},
       spool_bytes{
           r, "quorate_backup_spool_bytes",
           "Size of the changes that this member keeps until they are uploaded to --backup-url."} {}

@@ -65,6 +65,7 @@ void visit_fields(T& value, Visit visit) {
     visit(34, value.before_gap.revision);
     visit(35, value.before_gap.clean);
     visit(36, value.progress.lost_snapshot);
+    visit(37, value.progress.may_be_plain);
   }
 }
 
@@ -196,6 +197,7 @@ void Progress::merge(const Progress& other) {
   keep_newer(scheduled, other.scheduled);
   lost_snapshot = std::max(lost_snapshot, other.lost_snapshot);
   is_encrypted = is_encrypted || other.is_encrypted;
+  may_be_plain = may_be_plain || other.may_be_plain;
   for (const auto& [recipients, last] : other.ends_by_recipients) {
     ends_by_recipients[recipients] = std::max(ends_by_recipients[recipients], last);
   }

@@ -34,6 +34,9 @@ struct Progress {
   Index lost_snapshot{};              // the newest one before a loss; it may be archived
   bool is_encrypted = false;          // a member with recipients has known this history
   std::map<std::uint32_t, Index> ends_by_recipients{};  // of the encrypted changes
+  // A listing has shown that no encrypted history in the prefix began before this one. A later
+  // listing could not tell, because retention deletes the first objects.
+  bool may_be_plain = false;
 
   // True if a snapshot and the changes lead to the newest state in the bucket.
   [[nodiscard]] bool is_whole() const { return snapshot && snapshot->end.index >= since; }

@@ -95,6 +95,7 @@ std::optional<Restorable> restorable(const UploadState& state, const Observation
 }
 
 std::string error_of(const UploadState& state) {
+  if (state.bucket.lacks_encryption) return kFollowsEncrypted;
   if (state.lacks_recipients()) return kLacksRecipients;
   for (const std::string* error :
        {&state.listing.error, &state.changes.error, &state.snapshots.error, &state.spool.error,

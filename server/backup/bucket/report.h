@@ -22,5 +22,9 @@ inline constexpr const char* kLacksRecipients =
     "the history in the bucket is encrypted, so this member uploads nothing without "
     "--backup-recipients. Restart it with that flag. To stop encrypting, give all members another "
     "prefix in --backup-url";
+inline constexpr const char* kFollowsEncrypted =
+    "the earlier backups in the prefix are encrypted, so this member uploads nothing without "
+    "--backup-recipients. Restart all members with that flag. To stop encrypting, give all members "
+    "another prefix in --backup-url";
 
 }  // namespace quorate::backup

@@ -108,6 +108,16 @@ Review review(const Progress& expected, Index checked_end, Listing listing) {
   return found;
 }
 
+bool was_encrypted_before(const Listing& other, const std::vector<Stored>& own) {
+  const auto is_earlier = [&](const Stored& object) {
+    return object.is_encrypted && std::ranges::all_of(own, [&](const Stored& each) {
+             return object.end.time <= each.end.time;
+           });
+  };
+  return std::ranges::any_of(other.snapshots, is_earlier) ||
+         std::ranges::any_of(other.changes, is_earlier);
+}
+
 bool has_diverged(const Review& review, const Progress& progress, Index checked_end,
                   const std::vector<Note>& notes) {
   return std::ranges::any_of(review.unchecked, [&](const Stored& each) {

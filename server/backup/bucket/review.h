@@ -21,13 +21,16 @@ struct Review {
   std::vector<Stored> unchecked{};  // nobody has checked the writers of these objects
   Progress progress{};              // the expected and the listed objects together
   std::size_t other_histories = 0;  // only in the review of a prefix, before a history has begun
-  bool is_other_history_encrypted = false;  // unknown to a member with recipients
+  bool follows_encrypted_history = false;  // unknown to a member with recipients
 };
 
 // The index from which review() needs the changes. Those up to `checked_end` are the cluster's own.
 [[nodiscard]] Index first_to_list(const Progress& expected, Index checked_end);
 // An empty object counts as missing.
 [[nodiscard]] Review review(const Progress& expected, Index checked_end, Listing listing);
+
+// True if `other` has an encrypted object that is older than all snapshots in `own`.
+[[nodiscard]] bool was_encrypted_before(const Listing& other, const std::vector<Stored>& own);
 
 // True if a copy of this cluster has written to the history, or this cluster is an earlier copy.
 // `notes` are those of all members, and newer than the listing.

@@ -163,15 +163,13 @@ void UploadNode::on(Listed event) {
     return state_.spool.gap_since.reset();
   }
   if (!has_worked) log_.info("reached the bucket", {{"backup-url", state_.policy.url}});
-  const bool lacks_encryption =
-      event.review->is_other_history_encrypted && !state_.progress.is_encrypted;
-  if (!std::exchange(state_.bucket.lacks_encryption, lacks_encryption) && lacks_encryption) {
-    log_.warn(
-        "the earlier backups in the prefix are encrypted, but the new ones will not be. If that is "
-        "a mistake, stop the server, delete the new history, and add --backup-recipients",
-        {{"backup-url", state_.policy.url}});
-  }
   if (!next) return;
+  const bool lacks_encryption = event.review->follows_encrypted_history &&
+                                !state_.progress.is_encrypted && !state_.progress.may_be_plain;
+  if (!std::exchange(state_.bucket.lacks_encryption, lacks_encryption) && lacks_encryption) {
+    ++actions_.failure_count;
+    log_.error(kFollowsEncrypted, {{"backup-url", state_.policy.url}});
+  }
   next->review = *std::move(event.review);
   next->ended = state_.seen.now;
 }
@@ -257,8 +255,8 @@ void UploadNode::learn(const Progress& progress) {
   const Progress before = known;
   known.merge(progress);
   if (state_.policy.recipients != 0) known.is_encrypted = true;
-  if (known.is_encrypted) state_.bucket.lacks_encryption = false;
-  if (state_.lacks_recipients() && !before.is_encrypted) {
+  if (known.is_encrypted || known.may_be_plain) state_.bucket.lacks_encryption = false;
+  if (known.is_encrypted && state_.lacks_recipients() && !before.is_encrypted) {
     ++actions_.failure_count;
     log_.error(kLacksRecipients, {{"backup-url", state_.policy.url}});
   }

@@ -31,7 +31,7 @@ bool is_failing(const UploadState& state) {
 }  // namespace
 
 bool UploadState::lacks_recipients() const {
-  return progress.is_encrypted && policy.recipients == 0;
+  return (progress.is_encrypted || bucket.lacks_encryption) && policy.recipients == 0;
 }
 
 bool UploadState::lacks_objects() const {

@@ -101,7 +101,7 @@ struct UploadState {
     Clock::Steady recheck_at{};     // of an incomplete listing
     int loss_count = 0;             // since a whole history last passed its first check
     Clock::Wall pruned_for{};       // the newest snapshot at the last run of retention
-    bool lacks_encryption = false;  // which another history in the prefix has
+    bool lacks_encryption = false;  // which an earlier history in the prefix has
   } bucket{};
 
   struct Spool {
@@ -132,7 +132,7 @@ struct UploadState {
   Job changes{};
   Job snapshots{};
 
-  [[nodiscard]] bool lacks_recipients() const;  // although its history is encrypted
+  [[nodiscard]] bool lacks_recipients() const;  // although this or an earlier history has some
   [[nodiscard]] bool lacks_objects() const;     // incomplete or lost
   [[nodiscard]] bool is_inconsistent() const;   // that, or diverged
   [[nodiscard]] Index peers_applied() const;

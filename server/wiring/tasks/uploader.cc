@@ -261,20 +261,18 @@ Result<backup::Review> Uploader::review_prefix() {
   return backup::Review{.other_histories = content->histories.size()};
 }
 
-Result<bool> Uploader::has_encrypted_history(const std::string& except) {
+// A history has far more changes than snapshots, so its changes count only if it has no snapshot.
+Result<bool> Uploader::follows_encrypted_history(const backup::Review& own) {
   const auto content = listing_bucket_.content();
   if (!content) return content.error();
-  Result<bool> found = false;
   for (const backup::HistoryFolder& folder : content->histories) {
-    if (folder.history == except) continue;
-    const auto listing = listing_bucket_.list(folder, backup::KnownStart::kNoEnd);
-    if (!listing) {
-      found = listing.error();
-    } else if (std::ranges::any_of(listing->snapshots, &backup::Stored::is_encrypted)) {
-      return true;
-    }
+    if (folder.history == own.progress.history) continue;
+    auto listing = listing_bucket_.list(folder, backup::KnownStart::kNoEnd);
+    if (listing && listing->snapshots.empty()) listing = listing_bucket_.list(folder, Index{});
+    if (!listing) return listing.error();
+    if (backup::was_encrypted_before(*listing, own.snapshots)) return true;
   }
-  return found;
+  return false;
 }
 
 Result<backup::Review> Uploader::list(const backup::UploadActions::List& list) {
@@ -285,11 +283,11 @@ Result<backup::Review> Uploader::list(const backup::UploadActions::List& list) {
     return backup::review(list.expected, list.checked_end, *std::move(listing));
   };
   auto review = list.expected.history.empty() ? review_prefix() : review_history();
-  // Looks again until it has found none. A failure must not stop the uploads.
-  if (review && !list.expected.is_encrypted && is_other_history_encrypted_.value_or(true)) {
-    const auto found = has_encrypted_history(list.expected.history);
-    if (found) is_other_history_encrypted_ = *found;
-    review->is_other_history_encrypted = is_other_history_encrypted_.value_or(false);
+  if (review && !list.expected.is_encrypted && !list.expected.may_be_plain) {
+    const auto follows = follows_encrypted_history(*review);
+    if (!follows) return follows.error();
+    review->follows_encrypted_history = *follows;
+    review->progress.may_be_plain = !*follows;
   }
   if (review && !std::exchange(has_checked_skew_, true)) {
     const auto& skew = listing_bucket_.client().transport().skew();

@@ -75,7 +75,7 @@ class Uploader {
   void upload_snapshot(const backup::UploadActions::Snapshot& snapshot);
   // These run on the worker threads.
   [[nodiscard]] Result<backup::Review> review_prefix();
-  [[nodiscard]] Result<bool> has_encrypted_history(const std::string& except);
+  [[nodiscard]] Result<bool> follows_encrypted_history(const backup::Review& own);
   [[nodiscard]] Result<backup::Review> list(const backup::UploadActions::List& list);
   [[nodiscard]] backup::ChangesUploaded upload_changes(
       const backup::UploadActions::Changes& changes);
@@ -111,8 +111,7 @@ class Uploader {
   bool has_given_up_ = false;  // the last upload
   std::optional<Round> round_;
   std::uint64_t round_number_ = 0;
-  bool has_checked_skew_ = false;                   // used by the listing thread
-  std::optional<bool> is_other_history_encrypted_;  // likewise
+  bool has_checked_skew_ = false;  // used by the listing thread
 
   std::atomic<bool> is_cancelled_{false};
   backup::BucketFolder listing_bucket_;

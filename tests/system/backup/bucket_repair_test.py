@@ -15,6 +15,7 @@ from support.waiting import wait_for
 AGE = "quorate_backup_bucket_age_seconds"
 DROPPED = "quorate_backup_encryption_dropped"
 FAILED = "the backup to the bucket failed"
+REFUSED = "the earlier backups in the prefix are encrypted"
 
 
 def await_safe(*members):
@@ -168,30 +169,68 @@ class RepairTest(BucketCase):
         holder.await_line("filled the gap")
         self.assertEqual(self.restored(f"--time=@{second}").get("colour"), "green")
 
-    def test_a_plain_history_beside_an_encrypted_one_gets_a_warning(self):
-        await_safe(self.single(*self.flags))
-        plain = self.single(f"--backup-url={self.url}", "--backup-continuous", name="b")
-        plain.await_line("the new ones will not be")
-        await_safe(plain)
-        for flags, warns in (((), 1), (self.flags, 0)):
-            plain.stop()
-            await_safe(plain.start(*flags))
-            done = run_ctl("status", f"--endpoints={plain.url}", "--command-timeout=30s")
-            self.assertEqual((done.returncode, done.stdout.count("--backup-recipients"),
-                              plain.metric(DROPPED)), (warns,) * 3, done.stdout)
-
-    def test_each_member_warns_of_plain_uploads_until_the_encrypted_history_is_deleted(self):
+    def encrypted_history(self):
         former = self.single(*self.flags, name="former")
-        await_safe(former)
+        self.await_uploaded(former.put("k", "v"))
         former.stop()
+
+    def check_status(self, member, refuses):
+        done = run_ctl("status", f"--endpoints={member.url}", "--command-timeout=30s")
+        self.assertEqual((done.returncode, done.stdout.count("--backup-recipients"),
+                          member.metric(DROPPED)), (refuses,) * 3, done.stdout)
+
+    def test_a_restored_member_uploads_nothing_until_it_has_recipients_or_another_prefix(self):
+        self.encrypted_history()
+        before = self.keys()
+        member = self.restored()
+        member.stop()
+        plain = (f"--backup-url={self.url}", "--backup-continuous")
+        member.start(*plain, f"--backup-dir={self.path('saved')}")
+        member.put("k", "later")
+        member.await_line(REFUSED)
+        member.await_line("made a backup")
+        wait_for("it spools", lambda: member.metric("quorate_backup_spool_bytes") > 0)
+        self.check_status(member, refuses=1)
+        member.stop()
+        self.assertEqual(self.keys(), before)
+        for flags in ((f"--backup-url={self.url}-plain", "--backup-continuous"), self.flags):
+            await_safe(member.start(*flags))
+            self.check_status(member, refuses=0)
+            member.stop()
+        self.assertEqual([key for key in self.keys("prod/") if not key.endswith(".age")], [])
+
+    def test_nothing_is_uploaded_while_another_history_cannot_be_listed(self):
+        self.encrypted_history()
+        before = self.keys()
+        self.proxy.fault = lambda _, target: (403, "AccessDenied") if "v1-" in target else None
+        member = self.single(f"--backup-url={self.url}")
+        member.await_line(FAILED)
+        self.proxy.fault = lambda *_: None
+        member.await_line(REFUSED)
+        self.assertEqual(self.keys(), before)
+
+    def test_a_plain_history_goes_on_beside_a_later_encrypted_one(self):
+        plain = self.single(f"--backup-url={self.url}", "--backup-continuous")
+        await_safe(plain)
+        plain.stop()
+        first_snapshots = self.keys("/snapshots/")
+        self.encrypted_history()
+        for key in first_snapshots:  # as retention does in time
+            self.store.ask("DELETE", f"/{self.bucket}/{key}")
+        plain.start().put("k", "v")
+        await_safe(plain)
+        self.check_status(plain, refuses=0)
+
+    def test_no_member_uploads_until_the_encrypted_history_is_deleted(self):
+        self.encrypted_history()
         members = self.cluster("ab", f"--backup-url={self.url}")
-        wait_for("all have listed their history", lambda: all(
-            each.metric(AGE) < float("inf") for each in members))
-        self.assertEqual([each.metric(DROPPED) for each in members], [1, 1])
+        wait_for("all refuse", lambda: all(each.metric(DROPPED) for each in members))
+        self.assertEqual(self.keys(), self.keys(".age"))
         for key in self.keys(".age"):
             self.store.ask("DELETE", f"/{self.bucket}/{key}")
         wait_for("the warning clears", lambda: not any(each.metric(DROPPED) for each in members),
                  120, pause=0.5)
+        await_safe(*members)
 
     def test_a_follower_uploads_while_the_leader_still_waits_for_the_bucket(self):
         members, proxies = self.cluster_with_own_proxies()

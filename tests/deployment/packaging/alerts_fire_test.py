@@ -254,7 +254,7 @@ class Alerts(bucket_case.BucketCase):
         member = self.watch(self.three())[0]
         member.stop()
         member.start(f"--backup-url={self.url}")
-        self.fires("BackupsUnencrypted")
+        self.fires("BackupsUnencrypted", "BucketLate")
         member.stop()
         member.start(*self.flags)
         self.all_clear()

@@ -59,7 +59,7 @@ CASES = [
     (bucket(None) | up(600), "healthy"),
     (bucket(None) | up(601), "warning", "changes"),
     (bucket(0, error="denied"), "warning", "need attention"),
-    (bucket(0, encryption_dropped=True), "warning", "are not encrypted"),
+    (bucket(0, encryption_dropped=True), "warning", "which holds encrypted backups"),
     ({"audit_lines_lost": 2}, "warning", "has lost 2 lines"),
     (certificate(30 * DAY + HOUR), "healthy"),
     (certificate(30 * DAY - 1), "warning", "expires in"),

@@ -213,5 +213,5 @@ groups:
         expr: max by (job, namespace) (quorate_backup_encryption_dropped{job=~".*quorate.*"}) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} uploads unencrypted backups beside encrypted ones."
-          runbook: docs/recovery.md#backups-are-not-encrypted
+          summary: "{{ $labels.job }} uploads no backups, because it lacks the recipients for an encrypted prefix."
+          runbook: docs/recovery.md#backups-lack-recipients

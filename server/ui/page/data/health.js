@@ -181,11 +181,10 @@ function* ofBucket({bucket, uptime}) {
   const late = !bucket.isRestorable ? BACKUP_GRACE_SECONDS :
     bucket.isContinuous ? CHANGES_LATE_SECONDS : lateAge(bucket.interval);
   if (bucket.hasDroppedEncryption) {
-    yield warning(`The backups are not encrypted, although ${bucket.url} holds encrypted ones`,
-      'Restart all members with --backup-recipients, then delete the unencrypted objects. To ' +
-      'stop encrypting, give all members another prefix in --backup-url.');
-  }
-  if (bucket.error) {
+    yield warning(`Nothing is uploaded to ${bucket.url}, which holds encrypted backups`,
+      'Restart all members with --backup-recipients. To stop encrypting, give all members ' +
+      'another prefix in --backup-url.');
+  } else if (bucket.error) {
     yield warning('The backups to the bucket need attention', bucket.error);
   } else if (age > late) {
     yield warning(`The bucket lacks the changes of ${duration(age)}`,

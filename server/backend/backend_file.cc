@@ -12,7 +12,6 @@
 #include "server/backend/backend_copy.h"
 #include "server/backend/checkpoint.h"
 #include "server/backend/snapshot/replace_backend.h"
-#include "server/backend/sqlite/backend_link.h"
 #include "server/backend/sqlite/side_files.h"
 
 namespace quorate::backend {

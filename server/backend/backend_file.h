@@ -11,6 +11,7 @@
 #include "common/function_ref.h"
 #include "common/result.h"
 #include "server/backend/backend_writer.h"
+#include "server/backend/sqlite/backend_link.h"
 
 namespace quorate::backend {
 
@@ -35,7 +36,8 @@ class BackendFile {
   // Both are valid until try_replace(). writer() opens the file again if that call could not.
   [[nodiscard]] const KeptFile& file() const { return *file_; }
   [[nodiscard]] BackendWriter& writer();
-  void forget_pages();  // see Database
+  void forget_pages();                        // see Database
+  void adopt_stopper() { stopper_.adopt(); }  // call after a commit
 
   // Renames `successor` to the backend's name. A crash leaves the old file or the new one, each
   // complete. Keeps the old file, and says why, if somebody has it open or the rename fails.
@@ -51,6 +53,7 @@ class BackendFile {
   void sync_rename();
 
   Options options_;
+  LinkStopper stopper_{options_.path};  // outlives the writer
   MappedRows* mapped_;
   PauseReaders pause_readers_;
   std::shared_ptr<KeptFile> file_;  // shared with the writer

@@ -431,6 +431,7 @@ bool WriterThread::commit(Queue part) {
   if (vacuum_policy_.wants_repack(state.size)) try_begin_repack();
   unsynced_commits_.push_back(state.commit_time);
   has_new_commit_ = true;
+  file_.adopt_stopper();
   executor_.post([callbacks = std::move(part.callbacks), state]() mutable {
     for (auto& callback : callbacks) callback(state);
   });

@@ -3,8 +3,11 @@
 #include <cerrno>
 #include <fcntl.h>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <utility>
 
 #include "common/fs/change_owner.h"
 #include "common/fs/descriptor.h"
@@ -12,6 +15,24 @@
 
 namespace quorate::backend {
 namespace {
+
+// https://sqlite.org/fileformat2.html, section 4.1. SQLite checks the version only if the rest of
+// the header is valid, and something follows it.
+constexpr std::size_t kWriteAheadHeaderBytes = 32;
+constexpr std::string_view kStopperHeader{
+    "\x37\x7f\x06\x83"                                  // magic number
+    "\x00\x00\x00\x00"                                  // version 0
+    "\x00\x00\x10\x00"                                  // page size
+    "\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00"  // sequence number and salts
+    "\x15\x7b\x40\x8f\xbb\xf8\x64\x18",                 // checksum
+    kWriteAheadHeaderBytes};
+constexpr std::string_view kStopperText =
+    "\nThis file keeps SQLite from opening snap/db, where it would miss the newest writes.\n"
+    "Open member/table.db instead. In a copy that has only snap/, you may delete this file.\n";
+
+std::string write_ahead_of(const std::filesystem::path& database) {
+  return database.native() + "-wal";
+}
 
 std::filesystem::path next_link_of(std::filesystem::path backend) {
   return backend += "-link";
@@ -56,9 +77,9 @@ void discard_next_link(const std::filesystem::path& backend) {
 // section 2.6).
 void remove_side_files_of(const std::filesystem::path& link) {
   for (const char* ending : {"-wal", "-shm", "-journal"}) {
-    if (const std::string file = link.native() + ending; held::exists(file)) {
-      held::unlink(file.c_str());
-    }
+    const std::string file = link.native() + ending;
+    const bool stays = file == write_ahead_of(link) && has_stopper(link);
+    if (!stays && held::exists(file)) held::unlink(file.c_str());
   }
 }
 
@@ -114,6 +135,45 @@ bool rename_to_backend(const std::filesystem::path& successor,
   }
   (void)sync_directory(link.parent_path());
   return true;
+}
+
+LinkStopper::LinkStopper(std::filesystem::path backend) : backend_{std::move(backend)} {
+  if (backend_.filename() != "table.db") return;
+  const std::filesystem::path link = link_of(backend_);
+  // A symbolic link may lead to snap/db, whose side files are then the member's own.
+  if (!regular_file_at(backend_) && errno != ENOENT) {
+    remove_stopper(link);
+    return;
+  }
+  remove_side_files_of(link);
+  const std::string stopper = write_ahead_of(link);
+  const Descriptor file = Descriptor::open(stopper, O_WRONLY | O_CREAT | O_EXCL);
+  owns_file_ = file.is_open();
+  if (owns_file_ && !write_all(file.get(), std::string{kStopperHeader}.append(kStopperText))) {
+    held::unlink(stopper.c_str());
+  }
+}
+
+LinkStopper::~LinkStopper() {
+  if (owns_file_ && !has_pages_ahead(backend_)) remove_stopper(link_of(backend_));
+}
+
+bool has_stopper(const std::filesystem::path& database) {
+  const Descriptor file = Descriptor::open(write_ahead_of(database), O_RDONLY | O_NONBLOCK);
+  std::string header(kWriteAheadHeaderBytes, '\0');
+  return file.is_open() && read_all_at(file.get(), 0, header) && header == kStopperHeader;
+}
+
+void remove_stopper(const std::filesystem::path& database) {
+  if (!has_stopper(database)) return;
+  held::unlink(write_ahead_of(database).c_str());
+  remove_side_files_of(database);  // a refused shell leaves a -shm
+}
+
+bool has_pages_ahead(const std::filesystem::path& database) {
+  struct ::stat status {};
+  return held::stat(write_ahead_of(database).c_str(), &status) == 0 &&
+         std::cmp_greater(status.st_size, kWriteAheadHeaderBytes);
 }
 
 }  // namespace quorate::backend

@@ -37,4 +37,33 @@ inline constexpr const char* kBackendFromLink = "../table.db";
 [[nodiscard]] bool rename_to_backend(const std::filesystem::path& successor,
                                      const std::filesystem::path& backend);
 
+// SQLite looks for a database's side files by its name. So through snap/db, it would miss
+// table.db-wal and the server's locks, and return outdated or corrupt data. While this object
+// lives, snap/db-wal is a stopper: a write-ahead file of a version that SQLite refuses. Unlike a
+// symbolic link or a directory, a small regular file harms no copy tool.
+//
+// The stopper stays after a crash, and for as long as table.db-wal has pages. The member works
+// without it, so failures are ignored.
+class LinkStopper {
+ public:
+  explicit LinkStopper(std::filesystem::path backend);
+  ~LinkStopper();  // Requires: the backend's writer is closed.
+  LinkStopper(const LinkStopper&) = delete;
+  LinkStopper& operator=(const LinkStopper&) = delete;
+
+  // Has the stopper removed even if an earlier process has left it. A start that is refused does
+  // not call this, and so leaves the directory as it was.
+  void adopt() { owns_file_ = true; }
+
+ private:
+  std::filesystem::path backend_;
+  bool owns_file_ = false;
+};
+
+// True if the write-ahead file of this database is a stopper. A copy of snap/ has it too.
+[[nodiscard]] bool has_stopper(const std::filesystem::path& database);
+void remove_stopper(const std::filesystem::path& database);
+// True if a part of the database's state may be only in its write-ahead file, as after a crash.
+[[nodiscard]] bool has_pages_ahead(const std::filesystem::path& database);
+
 }  // namespace quorate::backend

@@ -13,6 +13,7 @@
 #include "common/fs/scratch_directory.h"
 #include "common/text/hex.h"
 #include "server/backend/snapshot/etcd_snapshot.h"
+#include "server/backend/sqlite/backend_link.h"
 #include "server/datadir/agreement.h"
 #include "server/datadir/backend_facts.h"
 #include "server/datadir/directory_lock.h"
@@ -53,10 +54,8 @@ Result<wal::Contents> read_whole_log(const Layout& member) {
 // SQLite creates files beside the backend even when it only reads, so give it a copy.
 Status copy_closed_backend(const fs::path& backend, const fs::path& copy) {
   if (Status copied = copy_for_scratch(name_with_data(backend), copy); !copied) return copied;
-  const std::string write_ahead = backend.string() + "-wal";
-  std::error_code error;
-  if (!fs::exists(write_ahead, error) && !error) return {};
-  return copy_for_scratch(write_ahead, copy.string() + "-wal");
+  if (!has_write_ahead(backend)) return {};
+  return copy_for_scratch(backend.string() + "-wal", copy.string() + "-wal");
 }
 
 // These two write `copy.backend`, and return the WAL that continues it.
@@ -116,8 +115,7 @@ Status bring_up_to_date(const Layout& member, wal::Contents contents, const fs::
 Error unsound_backend(const fs::path& backend, const std::string& what) {
   std::string text = backend.string() + " is corrupt: " + what +
                      ". Use another member's data directory, or a snapshot";
-  std::error_code ignored;
-  if (fs::exists(backend.string() + "-wal", ignored)) {
+  if (has_write_ahead(backend)) {
     text += ". If the server ran while it was copied, try a copy of this file without " +
             backend.filename().string() + "-wal beside it";
   }
@@ -220,6 +218,11 @@ Result<LogEnd> export_member(const Layout& member, const fs::path& scratch,
   return Error{Code::unavailable, "cannot read " + member.root.string() + ": " + error.what()};
 }
 
+bool has_write_ahead(const fs::path& backend) {
+  std::error_code error;
+  return (fs::exists(backend.string() + "-wal", error) || error) && !backend::has_stopper(backend);
+}
+
 Result<LoneBackend> export_backend(const fs::path& backend, const fs::path& scratch,
                                    FunctionRef<Status()> go_on,
                                    FunctionRef<Status(std::string_view)> sink) try {
@@ -230,8 +233,7 @@ Result<LoneBackend> export_backend(const fs::path& backend, const fs::path& scra
   if (const Status wanted = go_on(); !wanted) return wanted.error();
   auto found = check_lone_backend(backend, copy);
   if (!found) return found;
-  std::error_code ignored;
-  if (!found->is_of_one_moment && fs::exists(backend.string() + "-wal", ignored)) {
+  if (!found->is_of_one_moment && has_write_ahead(backend)) {
     return unsound_backend(backend, "it is an inconsistent copy");
   }
   if (const Status written = write_snapshot(copy, go_on, sink); !written) return written.error();

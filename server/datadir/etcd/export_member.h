@@ -40,4 +40,7 @@ struct LoneBackend {
                                                  FunctionRef<Status()> go_on,
                                                  FunctionRef<Status(std::string_view)> sink);
 
+// True if export_backend() reads a write-ahead file with this backend.
+[[nodiscard]] bool has_write_ahead(const std::filesystem::path& backend);
+
 }  // namespace quorate::datadir

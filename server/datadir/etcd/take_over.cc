@@ -92,17 +92,10 @@ Status clear_failed_start(const Layout& place, const Log& log) {
   return {};
 }
 
-// After a crash, a part of the backend's state is only in table.db-wal.
-bool has_pages_ahead(const Layout& place) {
-  constexpr std::uintmax_t kWriteAheadHeaderBytes = 32;  // https://sqlite.org/fileformat.html
-  std::error_code missing;
-  const std::uintmax_t bytes = fs::file_size(place.backend.string() + "-wal", missing);
-  return !missing && bytes > kWriteAheadHeaderBytes;
-}
-
 // A file that differs from the backend is kept, whatever it holds: it may be a user's only backup.
 Status clear_backend_copy(const Layout& place, const Log& log) {
-  const bool may_be_older = has_pages_ahead(place) && is_sqlite_database(place.etcd_backend) &&
+  const bool may_be_older = backend::has_pages_ahead(place.backend) &&
+                            is_sqlite_database(place.etcd_backend) &&
                             !backend::is_relinking(place.backend);
   if (PosixDisk disk; !may_be_older && stands_for_backend(place.etcd_backend)) {
     if (backend::make_hard_link(place.backend)) return {};
@@ -120,7 +113,8 @@ Status clear_backend_copy(const Layout& place, const Log& log) {
 // False if table.db-wal or the WAL has writes that would change the data of snap/db, or may have.
 bool is_link_up_to_date(const Layout& place) try {
   const auto log = wal::read_closed_log(place.wal);
-  if (!log || has_pages_ahead(place)) return false;
+  if (!log || backend::has_pages_ahead(place.backend)) return false;
+  backend::remove_stopper(place.etcd_backend);
   backend::Database link{place.etcd_backend.string(), backend::Database::Access::read};
   return backend::meta_of(link).applied.value() >= log->start_index.value() + log->entries.size();
 } catch (const backend::SqliteError&) {

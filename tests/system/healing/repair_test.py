@@ -121,7 +121,7 @@ class RepairCase(MemberCase):
         self.assertEqual(len(listed(other)), len(members))
         eventually("it has the value", lambda: member.another_connection().get("colour") == "green")
         self.assertEqual(glob.glob(inside(member, "repair*")), [])
-        self.assertEqual(os.listdir(inside(member, "snap")), ["db"])
+        self.assertEqual(sorted(os.listdir(inside(member, "snap"))), ["db", "db-wal"])
         self.assertEqual(os.lstat(inside(member, "snap/db")).st_ino, os.stat(member.backend).st_ino)
 
     @contextlib.contextmanager

@@ -71,7 +71,9 @@ class DbLinkTest(SnapshotCase):
         link, table = (os.lstat(self.path(name, "member", each))
                        for each in ("snap/db", "table.db"))
         self.assertEqual((link.st_ino, link.st_nlink), (table.st_ino, 2))
-        self.assertEqual(os.listdir(self.path(name, "member/snap")), ["db"])
+        is_open = os.path.exists(self.path(name, "member/table.db-wal"))
+        self.assertEqual(sorted(os.listdir(self.path(name, "member/snap"))),
+                         ["db", "db-wal"] if is_open else ["db"])
 
     def preloading(self, source, *flags):
         return preloading(build_library(Path(__file__).with_name(source), self.directory, *flags))
@@ -187,25 +189,59 @@ class DbLinkTest(SnapshotCase):
                 self.assertEqual(member.start().get("colour"), "blue")
                 member.stop()
 
-    def test_sqlite3_on_that_name_does_not_harm_the_member(self):
-        member = self.stopped().start()
-        read = f"sqlite3 {DB} 'SELECT count(*) FROM revisions' >/dev/null"
+    def check_sqlite3_refuses(self):
+        for words in ((DB, ".backup copy.db"), (DB, "VACUUM INTO 'copy.db'"),
+                      (DB, "DELETE FROM revisions"), ("-readonly", DB, "SELECT * FROM latest")):
+            done = subprocess.run(["sqlite3", *words], cwd=self.directory, capture_output=True)
+            self.assertNotEqual(done.returncode, 0, words)
+            self.assertIn(b"unable to open database file", done.stderr)
+
+    def test_sqlite3_refuses_that_name_until_the_member_has_stopped_cleanly(self):
+        member = self.single()
         member.put("colour", "green")
-        self.shell(read)
+        self.check_sqlite3_refuses()
         # Without the server's lock, this shell would delete table.db-wal when it exits.
         member.sqlite("SELECT count(*) FROM revisions")
         self.assertTrue(os.path.exists(member.backend + "-wal"))
-        self.assertTrue(os.path.exists(self.path(DB + "-wal")))
         repack(member)
         self.assert_link()
+        self.check_sqlite3_refuses()
+        # A reader of the old state keeps the last write in table.db-wal.
+        reader = member.open_shell("BEGIN; SELECT count(*) FROM revisions;")
         member.put("colour", "red")
-        self.shell(read)
+        self.save(member)
         member.kill()
-        self.shell(read)
-        self.shell(f"sqlite3 -readonly {DB} 'SELECT count(*) FROM revisions' >/dev/null")
+        reader.kill()
+        reader.communicate()
+        self.check_sqlite3_refuses()
         self.assertEqual(member.start().get("colour"), "red")
         self.assert_link()
+        self.check_sqlite3_refuses()
+        member.stop()
+        self.assert_link()
+        self.shell(f"sqlite3 {DB} '.backup copy.db'")
+        self.assertEqual(self.ctl("snapshot", "get", "copy.db", "colour", "--skip-hash-check"),
+                         b"colour\nred\n")
         self.assertEqual(self.kept(), [])
+
+    def test_the_file_that_stops_sqlite3_harms_no_copy(self):
+        member = self.stopped().start()
+        member.kill()
+        self.assertTrue(os.path.exists(self.path(DB + "-wal")))
+        for line in (*FILE_COPIES, "cp a/member/snap/* copy", "cp -rL a/member/snap/. copy",
+                     "tar -chC a/member/snap . | tar -xC copy"):
+            with self.subTest(line):
+                self.shell(f"rm -rf copy; mkdir copy; {line}")
+                self.assertEqual(
+                    self.ctl("snapshot", "get", "copy/db", "colour", "--skip-hash-check"),
+                    b"colour\nblue\n")
+        self.shell("mv a original")
+        for name in ("kept", "two files", "tar", "zip", "empty link", "empty backend"):
+            with self.subTest(name):
+                self.shell(f"rm -rf a; {COPIES[name]}")
+                self.assertEqual(member.start().get("colour"), "blue")
+                member.stop()
+                self.assert_link()
 
     def test_a_server_that_has_just_made_the_link_keeps_its_locks(self):
         member = self.single()

@@ -353,7 +353,7 @@ Status SnapshotSource::fill_from_backend(const std::string& backend, const Sourc
                      "the member's whole data directory, or add --skip-hash-check"};
   }
   std::error_code ignored;
-  const bool has_write_ahead = fs::exists(backend + "-wal", ignored);
+  const bool has_write_ahead = datadir::has_write_ahead(backend);
   if (const Status made = create_file(options.scratch_directory()); !made) return made;
   const auto found = until_interrupted([&](FunctionRef<Status()> go_on) {
     return datadir::export_backend(backend, options.scratch_directory(), go_on,

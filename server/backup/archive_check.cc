@@ -2,20 +2,22 @@
 
 namespace quorate::backup {
 
-Status ArchiveCheck::run(Disk& disk, const std::filesystem::path& archive, Index snapshot) {
-  const auto segments = list_segments(disk, archive);
+Status ArchiveCheck::run(Disk& disk, const std::filesystem::path& archive, Index snapshot,
+                         Reads reads) {
+  auto segments = name_segments(disk, archive);
   if (!segments) return segments.error();
   std::map<std::uint64_t, Seen> seen;
   std::optional<Index> needed;  // the later segments begin after this entry
   std::uint64_t number = segments->empty() ? 0 : segments->back().number;
   for (auto each = segments->rbegin(); each != segments->rend(); ++each) {
+    if (Status found = find_beginning(disk, *each, reads); !found) return found;
     if (each->number != number-- || each->whole_since > snapshot) break;
     if (!each->after) continue;
     if (needed) {
       const auto end = end_of(disk, *each, *needed);
       if (!end) return end.error();
       if (*end < *needed) break;
-      seen[each->number] = {each->bytes, *end};
+      seen[each->number] = {each->bytes, *end, *each->after, each->whole_since};
     }
     needed = each->after;
     if (*each->after > snapshot) continue;
@@ -24,6 +26,16 @@ Status ArchiveCheck::run(Disk& disk, const std::filesystem::path& archive, Index
     return {};
   }
   return Error{Code::not_found, archive.string() + " lacks changes after the newest snapshot"};
+}
+
+Status ArchiveCheck::find_beginning(Disk& disk, Segment& segment, Reads reads) const {
+  const auto seen = seen_.find(segment.number);
+  if (reads == Reads::always || seen == seen_.end() || seen->second.bytes != segment.bytes) {
+    return look_into(disk, segment);
+  }
+  segment.after = seen->second.after;
+  segment.whole_since = seen->second.whole_since;
+  return {};
 }
 
 Result<Index> ArchiveCheck::end_of(Disk& disk, const Segment& segment, Index trusted) const {

@@ -217,7 +217,7 @@ std::filesystem::path segment_path(const std::filesystem::path& archive, std::ui
   return archive / (name + std::string{kSegmentEnding});
 }
 
-Result<std::vector<Segment>> list_segments(Disk& disk, const std::filesystem::path& archive) {
+Result<std::vector<Segment>> name_segments(Disk& disk, const std::filesystem::path& archive) {
   std::vector<Segment> segments;
   const auto items = disk.list(archive);
   if (!items && items.error().code == Code::not_found) return segments;
@@ -231,15 +231,28 @@ Result<std::vector<Segment>> list_segments(Disk& disk, const std::filesystem::pa
       segment.bytes = std::filesystem::file_size(segment.path, error);
       if (error) return Error{Code::unavailable, segment.path.string() + ": " + error.message()};
     }
-    const Status read = read_beginning(disk, segment);
-    // Keep a corrupt segment in the list. A walk that reaches it reports the corruption.
-    if (read || read.error().code == Code::data_loss) {
-      segments.push_back(std::move(segment));
-    } else if (read.error().code != Code::not_found) {
-      return in_segment(segment, read.error());
-    }
+    segments.push_back(std::move(segment));
   }
   std::ranges::sort(segments, {}, &Segment::number);
+  return segments;
+}
+
+// A walk that reaches a corrupt segment reports the corruption.
+Status look_into(Disk& disk, Segment& segment) {
+  const Status read = read_beginning(disk, segment);
+  if (read || read.error().code == Code::data_loss) return {};
+  return in_segment(segment, read.error());
+}
+
+Result<std::vector<Segment>> list_segments(Disk& disk, const std::filesystem::path& archive) {
+  auto named = name_segments(disk, archive);
+  if (!named) return named;
+  std::vector<Segment> segments;
+  for (Segment& segment : *named) {
+    const Status read = look_into(disk, segment);
+    if (!read && read.error().code != Code::not_found) return read.error();
+    if (read) segments.push_back(std::move(segment));
+  }
   return segments;
 }
 

@@ -48,6 +48,11 @@ struct Segment {
 // The oldest segment comes first. A missing folder has none.
 [[nodiscard]] Result<std::vector<Segment>> list_segments(Disk& disk,
                                                          const std::filesystem::path& archive);
+// The two halves of list_segments(), for a caller that needs few of many segments. The first opens
+// no file. The second sets `after`, `whole_since` and `first_time`, unless the file is corrupt.
+[[nodiscard]] Result<std::vector<Segment>> name_segments(Disk& disk,
+                                                         const std::filesystem::path& archive);
+[[nodiscard]] Status look_into(Disk& disk, Segment& segment);
 
 struct SegmentEnd {
   std::optional<Index> last;  // the end of the last intact block; nothing if there is none

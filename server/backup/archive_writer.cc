@@ -17,7 +17,7 @@ Result<std::unique_ptr<ArchiveWriter>> ArchiveWriter::open(std::shared_ptr<Disk>
 
 Status ArchiveWriter::find_end() {
   ENSURE(!file_);
-  const auto segments = list_segments(*disk_, archive_);
+  auto segments = name_segments(*disk_, archive_);
   if (!segments) return segments.error();
   if (!segments->empty()) number_ = segments->back().number;
   for (auto last = segments->rbegin(); last != segments->rend(); ++last) {
@@ -25,6 +25,7 @@ Status ArchiveWriter::find_end() {
     const auto file = disk_->open(last->path, Disk::Access::read);
     if (!file) return file.error();
     if (Status synced = (*file)->sync(); !synced) return synced;
+    if (Status read = look_into(*disk_, *last); !read) return read;
     const auto end = read_segment(*disk_, *last);
     if (!end) return end.error();
     if (!end->last) continue;
@@ -75,6 +76,12 @@ Status ArchiveWriter::sync() {
   return unless_failed(sync_segment());
 }
 
+Status ArchiveWriter::close_segment() {
+  Status synced = sync();
+  file_.reset();
+  return synced;
+}
+
 Status ArchiveWriter::sync_segment() {
   if (!file_) return {};
   if (Status synced = file_->sync(); !synced) return synced;
@@ -99,13 +106,15 @@ Status ArchiveWriter::unless_failed(Status status) {
 }
 
 Status trim_archive(Disk& disk, const std::filesystem::path& archive, Index index) {
-  const auto segments = list_segments(disk, archive);
+  auto segments = name_segments(disk, archive);
   if (!segments) return segments.error();
   std::size_t first_needed = 0;
-  for (std::size_t at = 0; at < segments->size(); ++at) {
-    const std::optional<Index>& after = (*segments)[at].after;
-    // The newest segment may not be synced yet, so it cannot stand in for the one before it.
-    if (after && *after <= index && at + 1 < segments->size()) first_needed = at;
+  // The newest segment may not be synced yet, so it cannot stand in for the one before it.
+  for (std::size_t at = 0; at + 1 < segments->size(); ++at) {
+    Segment& segment = (*segments)[at];
+    if (Status read = look_into(disk, segment); !read) return read;
+    if (segment.after > index) break;
+    if (segment.after) first_needed = at;
   }
   for (std::size_t at = 0; at < first_needed; ++at) {
     ENSURE(at + 2 < segments->size());  // the newest segment stays, and so does the one before it

@@ -40,6 +40,8 @@ class ArchiveWriter {
   // (backup_disk.h), it must do so with a new writer.
   [[nodiscard]] Status append(const EncodedBlock& block);
   [[nodiscard]] Status sync();
+  // Like sync(), and closes the file. The next block begins a new segment.
+  [[nodiscard]] Status close_segment();
 
   // The next block begins a new segment, so that retention can remove the present one.
   void end_segment() { is_segment_ended_ = true; }

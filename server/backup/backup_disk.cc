@@ -4,7 +4,9 @@
 #include <cerrno>
 #include <cstdio>
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <system_error>
 #include <unistd.h>
 
@@ -100,6 +102,11 @@ Result<std::shared_ptr<BackupDisk>> BackupDisk::open_folder(const fs::path& fold
 
 Status BackupDisk::check() const {
   return check_leads_to(path_, folder_);
+}
+
+bool BackupDisk::is_on_fuse() const {
+  struct ::statfs status {};
+  return ::fstatfs(folder_.get(), &status) == 0 && status.f_type == FUSE_SUPER_MAGIC;
 }
 
 std::string BackupDisk::inside(const fs::path& path) const {

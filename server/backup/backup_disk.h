@@ -27,6 +27,9 @@ class BackupDisk final : public Disk {
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }
   // Fails unless path() still leads to the opened directory.
   [[nodiscard]] Status check() const;
+  // True if the directory may be a mounted cloud drive. Such a drive uploads a file only after it
+  // is closed, and may download it to read a few bytes.
+  [[nodiscard]] bool is_on_fuse() const;
   // The result of an operation that went by path, or the error of check().
   template <class T>
   [[nodiscard]] Result<T> checked(Result<T> result) const {

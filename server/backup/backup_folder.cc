@@ -143,7 +143,9 @@ Status BackupFolder::check_archive(const SnapshotInfo& newest) {
                                     : each.point.index >= newest.point.index;
   });
   if (!is_there) return Error{Code::not_found, newest.path.string() + " was deleted or changed"};
-  return archive_check_.run(*disk_, archive(), newest.point.index);
+  return archive_check_.run(
+      *disk_, archive(), newest.point.index,
+      disk_->is_on_fuse() ? ArchiveCheck::Reads::once : ArchiveCheck::Reads::always);
 }
 
 Status BackupFolder::keep_newest(std::size_t count) const {

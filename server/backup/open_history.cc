@@ -37,8 +37,12 @@ Result<OpenHistory> open_with(const std::shared_ptr<BackupDisk>& disk, Origin or
   }
   if (!is_own) return Error{Code::failed_precondition, "another copy has created these backups"};
   if (const Status same = disk->check(); !same) return same.error();
-  return OpenHistory{lock ? std::move(*lock) : nullptr, std::move(folder), std::move(*content),
-                     std::move(archive)};
+  return OpenHistory{lock ? std::move(*lock) : nullptr,
+                     std::move(folder),
+                     std::move(*content),
+                     std::move(archive),
+                     false,
+                     disk->is_on_fuse()};
 }
 
 }  // namespace

@@ -25,6 +25,7 @@ struct OpenHistory {
   BackupFolder::Content content;
   std::unique_ptr<ArchiveWriter> archive;  // null unless the origin has an archive
   bool is_elsewhere = false;  // the history has begun in another directory, or on another disk
+  bool is_on_fuse = false;
 };
 
 // A new history begins if the data directory has no id, or if it is a copy: the backups with its id

@@ -11,8 +11,6 @@
 namespace quorate::backup {
 namespace {
 
-// Ticks come about once a second, and a step follows a tick. So changes go up every 4 seconds.
-constexpr std::chrono::milliseconds kChangesInterval{3800};
 constexpr std::chrono::seconds kRetryDelayMax{8};
 constexpr std::chrono::seconds kSnapshotRetryDelayMax{64};  // each attempt is costly
 // Doubles with each loss in a row, so that a listing that lags causes no series of snapshots.

@@ -12,6 +12,8 @@
 
 namespace quorate::backup {
 
+// Ticks come about once a second, and a step follows a tick. So changes go up every 4 seconds.
+inline constexpr std::chrono::milliseconds kChangesInterval{3800};
 // The time from one listing to the next, while the log grows and while it does not.
 inline constexpr std::chrono::seconds kBusyListInterval{45};
 inline constexpr std::chrono::minutes kIdleListInterval{60};

@@ -15,6 +15,10 @@ constexpr std::chrono::seconds kBackendTimeout{1};
 // alerts.
 constexpr std::chrono::seconds kStalledAfter{30};
 
+bool has_changes(const backup::EncodedBlock& block) {
+  return backup::has_changes(std::string_view{block.bytes}.substr(backup::kBlockHeadBytes));
+}
+
 Status write_blocks(backup::ArchiveWriter& writer, const Blocks& blocks, bool syncs) {
   for (const auto& block : blocks) {
     if (Status appended = writer.append(*block); !appended) return appended;
@@ -47,8 +51,10 @@ Archiver::~Archiver() {
   for (Held& each : held_) each.call();
 }
 
-void Archiver::begin(std::unique_ptr<backup::ArchiveWriter> writer) {
+void Archiver::begin(std::unique_ptr<backup::ArchiveWriter> writer,
+                     std::optional<std::chrono::nanoseconds> close_interval) {
   ENSURE(!writer_);
+  close_interval_ = close_interval;
   writer_ = std::move(writer);
   run_ = writer_->run();
   times_.continue_from(writer_->found_time());
@@ -154,17 +160,31 @@ void Archiver::release() {
   }
 }
 
+// Only at a tick. The empty blocks of an idle member cause no close, and so no series of files.
+bool Archiver::is_close_due() const {
+  return close_interval_ && has_unclosed_changes_ && is_sync_due_ && clock_.now() >= close_at_;
+}
+
 void Archiver::send() {
-  if (!writer_ || is_busy_ || unsynced_.empty()) return;
+  if (!writer_ || is_busy_ || (unsynced_.empty() && !is_close_due())) return;
   const bool syncs = is_sync_due_ || is_failing_ || unsynced_bytes_ >= kBytesPerSync;
   if (written_ == unsynced_.size() && !syncs) return;
   Blocks blocks;
-  for (std::size_t at = written_; at < unsynced_.size(); ++at)
+  for (std::size_t at = written_; at < unsynced_.size(); ++at) {
     blocks.push_back(unsynced_[at].block);
+    if (close_interval_ && !has_unclosed_changes_)
+      has_unclosed_changes_ = has_changes(*blocks.back());
+  }
+  const bool closes = is_close_due();
+  if (closes) {
+    has_unclosed_changes_ = false;
+    close_at_ = clock_.now() + close_interval_.value();
+  }
   is_busy_ = true;
   is_sync_due_ = false;
-  thread_.post([this, writer = writer_.get(), blocks = std::move(blocks), syncs] {
-    const Status status = write_blocks(*writer, blocks, syncs);
+  thread_.post([this, writer = writer_.get(), blocks = std::move(blocks), syncs, closes] {
+    Status status = write_blocks(*writer, blocks, syncs && !closes);
+    if (status && closes) status = writer->close_segment();
     executor_.post([this, status, count = blocks.size(), syncs, run = writer->run()] {
       sent(status, count, syncs, run);
     });

@@ -26,7 +26,9 @@ class Archiver {
   ~Archiver();  // writes and syncs the blocks that wait
 
   // Batches wait in memory until this call. Requires: neither is_open() nor is_busy().
-  void begin(std::unique_ptr<backup::ArchiveWriter> writer);
+  // With `close_interval`, a segment that holds changes is closed that often.
+  void begin(std::unique_ptr<backup::ArchiveWriter> writer,
+             std::optional<std::chrono::nanoseconds> close_interval = {});
   // Gives up the writer, because its files are not as it left them. The archive then needs another
   // begin() and a new snapshot. The archiver also closes itself if the writer notices that.
   void close(const Error& error);
@@ -76,6 +78,7 @@ class Archiver {
 
   void add(const replica::BackendBatch& batch);
   void release();
+  [[nodiscard]] bool is_close_due() const;
   void send();
   void sent(const Status& status, std::size_t count, bool is_synced,
             const std::optional<backup::ArchiveRun>& run);
@@ -102,6 +105,10 @@ class Archiver {
   bool is_dropping_ = false;  // the memory was full, and the old blocks are not synced yet
   bool has_gap_ = false;      // it is counted, and no snapshot follows it yet
   bool is_overdue_ = false;   // the backend no longer waits; cleared when the archive catches up
+
+  std::optional<std::chrono::nanoseconds> close_interval_;
+  Clock::Steady close_at_;             // the earliest time for the next close
+  bool has_unclosed_changes_ = false;  // the writer has been given some since the last close
 
   std::optional<backup::ArchiveRun> run_;  // as of the last sync
   std::optional<Index> snapshot_;          // the newest one

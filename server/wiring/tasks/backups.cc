@@ -190,7 +190,8 @@ void Backups::opened(Result<backup::OpenHistory> history) {
   if (!archiver_) return;
   // After a loss of files, only a new snapshot is known to lead to the present.
   if (newest_ && !was_closed_) archiver_->note_snapshot(newest_->point.index);
-  archiver_->begin(std::move(history->archive));
+  archiver_->begin(std::move(history->archive),
+                   history->is_on_fuse ? std::optional{backup::kChangesInterval} : std::nullopt);
 }
 
 // An archiver takes a settled state beyond its last batch for a gap. So the gate must have seen all

@@ -355,8 +355,9 @@ object_store() {
   from_conda_forge "$package" "$dir" "$program"
 }
 
-# need_rclone: a second store, under build/stores; sets QUORATE_RCLONE.
+# need_rclone: a second store and a cloud drive, under build/stores; sets QUORATE_RCLONE.
 need_rclone() {
+  need fuse3
   export QUORATE_RCLONE=$root/build/stores/rclone/bin
   from_conda_forge rclone "$root/build/stores/rclone" rclone
 }

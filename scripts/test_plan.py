@@ -23,7 +23,7 @@ PROGRAMS = {
     "npm_clients": ["by_host_name", "npm_etcd3_*", "revoked_clients"],
     "need_nginx": ["by_host_name"],
     "object_store": ["alerts_fire", "bucket_*", "helm", "restore_point", "soak*"],
-    "need_rclone": ["rclone"],
+    "need_rclone": ["rclone", "cloud_drive"],
     "need_helm": ["chart*", "helm"],
     "need_chromium": ["ui_*"],
     "need_shells": ["ctl_completion"],

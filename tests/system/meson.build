@@ -93,6 +93,7 @@ process_tests = {
   'backup/bucket_restore' : {'args' : with_ctl, 'timeout' : 300, 'suite' : ['slow', 'release']},
   'backup/bucket_store' : {'name' : 'rclone', 'args' : with_ctl, 'env' : ['QUORATE_STORE=rclone']},
   'backup/counters' : {'args' : with_ctl, 'timeout' : 180},
+  'backup/cloud_drive' : {'args' : with_ctl, 'timeout' : 180},
   'backup/restore_disk' : {'args' : with_ctl},
   'backup/restore_point' : {'args' : with_ctl, 'timeout' : 180},
   # scripts/release-check runs it with a sanitized quoratectl.

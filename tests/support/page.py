@@ -8,9 +8,9 @@ LINK = re.compile(r"\]\(([^)\s]+)\)", re.DOTALL)
 # Installed alert rules link to these. A renamed heading keeps its old anchor as `<a id>`.
 RELEASED_RUNBOOKS = (
     "a-certificate-ends", "a-disk-is-slow", "a-machine-is-dead-or-empty",
-    "a-running-member-is-damaged", "backups-are-late", "members-have-different-data",
-    "no-member-responds", "space-runs-out", "the-audit-log-loses-lines",
-    "the-leader-changes-often", "the-majority-is-lost")
+    "a-running-member-is-damaged", "backups-are-late", "backups-are-not-encrypted",
+    "members-have-different-data", "no-member-responds", "space-runs-out",
+    "the-audit-log-loses-lines", "the-leader-changes-often", "the-majority-is-lost")
 
 
 class Failure(Exception):

@@ -20,9 +20,9 @@ subdir('net')
 subdir('http')
 subdir('peer')
 subdir('bootstrap')
+subdir('ui')
 subdir('v3')
 subdir('v2')
-subdir('ui')
 subdir('tcp_gateway')
 
 quorate = executable(

@@ -90,5 +90,6 @@ v3_dep = declare_dependency(
   link_with : v3_lib,
   dependencies : [
     net_dep, replica_dep, metrics_dep, concurrency_dep, http_server_dep, inspect_dep, audit_dep,
+    ui_dep,
   ],
 )

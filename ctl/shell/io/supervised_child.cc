@@ -21,6 +21,7 @@ namespace quorate::ctl {
 
 struct Supervision {
   std::atomic<BootTime::rep> deadline{};
+  std::atomic<bool> has_parent_survived{};  // a signal that has ended the program
   // The supervisor writes the rest.
   std::atomic<SupervisedChild::Termination> termination{};
   std::atomic<int> leader{};  // the program's process; in a new session also its group and session
@@ -97,9 +98,12 @@ class Supervisor {
   }
 
  private:
+  // SIGKILL to a shared process group ends the program and our parent together, in any order.
   [[nodiscard]] bool leftovers_may_stay() const {
     if (new_session_ == NewSession::yes) return shared_.has_left_daemons;
-    return has_exited_ && shared_.termination == SupervisedChild::Termination::none;
+    const int status = shared_.wait_status;
+    return has_exited_ && shared_.termination == SupervisedChild::Termination::none &&
+           (!WIFSIGNALED(status) || shared_.has_parent_survived);
   }
 
   // Signals every process of the program once. A signal to its group also reaches a process that is
@@ -144,7 +148,11 @@ class Supervisor {
       if (process != leader_) continue;
       shared_.wait_status = status;
       has_exited_ = true;
-      limit_ = std::min(limit_, BootClock::now() + kLeftoverTime + grace_);
+      if (new_session_ == NewSession::yes) {
+        limit_ = std::min(limit_, BootClock::now() + kLeftoverTime + grace_);
+      } else if (::getppid() == parent_) {
+        ::kill(parent_, SIGCHLD);
+      }
     }
   }
 
@@ -280,8 +288,12 @@ void SupervisedChild::signal_supervisor(int signal) const {
 }
 
 void SupervisedChild::look() {
-  int status = 0;
-  if (end_ || ::waitpid(supervisor_, &status, WNOHANG) != supervisor_) return;
+  if (end_) return;
+  int status = shared_->wait_status;
+  if (WIFSIGNALED(status) && !shared_->has_parent_survived.exchange(true)) {
+    signal_supervisor(SIGCHLD);
+  }
+  if (::waitpid(supervisor_, &status, WNOHANG) != supervisor_) return;
   if (status != 0) {  // the supervisor was killed
     if (shared_->leader > 0) ::kill(signal_target(shared_->leader, new_session_), SIGKILL);
     kill_orphans(inherited_children_);

@@ -234,7 +234,7 @@ class Locks(LockCase):
 
     def test_a_job_ends_before_its_successor_starts(self):
         self.start()
-        for fault in ("outage", "suspension", "kill"):
+        for fault in ("outage", "suspension", "kill", "kill-group"):
             network = Network([self.server])
             holder = self.job(fault, network.endpoints, SHORT, prelude=(
                 "setsid sh -c \"trap '' TERM; sleep 600\" &")).await_start()
@@ -243,6 +243,8 @@ class Locks(LockCase):
                 network.pause()
             elif fault == "suspension":
                 os.killpg(holder.process.pid, signal.SIGSTOP)  # as Ctrl-Z does
+            elif fault == "kill-group":
+                os.killpg(holder.process.pid, signal.SIGKILL)  # as `timeout -s KILL` does
             else:
                 holder.process.kill()
             waiter.await_start().finish()
@@ -250,7 +252,15 @@ class Locks(LockCase):
             self.assertEqual(self.overlaps(), [])
             network.resume()
             holder.process.send_signal(signal.SIGCONT)
-            holder.expect(-signal.SIGKILL if fault == "kill" else LOST)
+            holder.expect(-signal.SIGKILL if fault.startswith("kill") else LOST)
+
+    def test_the_leftovers_of_a_killed_command_run_on_if_lock_survives(self):
+        self.start()
+        holder = self.job("holder", *self.at, LONG, prelude="head -n 1 <&8 >/dev/null & kill -9 $$")
+        holder.expect(255, "they go on without")
+        self.assertTrue(self.is_any_job_running())
+        holder.finish()
+        self.await_no_job()
 
     def test_a_killed_supervisor_takes_along_the_job_and_nothing_else(self):
         self.start()

@@ -113,6 +113,13 @@ class Silence {
 
 }  // namespace
 
+std::string waiting_input() {
+  std::array<char, 256> buffer{};
+  pollfd input{STDIN_FILENO, POLLIN, 0};
+  const ssize_t size = ::poll(&input, 1, 0) == 1 ? peek_input(buffer) : 0;
+  return size > 0 ? std::string(buffer.data(), static_cast<std::size_t>(size)) : "";
+}
+
 std::string trimmed(const std::string& text) {
   static constexpr const char* kBlanks = " \t\r\n\v\f";
   const auto first = text.find_first_not_of(kBlanks);

@@ -28,6 +28,10 @@ class Input {
   LineCutter cutter_;
 };
 
+// The next few bytes of standard input, as far as they have arrived. They stay there. Empty for a
+// terminal.
+[[nodiscard]] std::string waiting_input();
+
 // Without the blanks at both ends.
 [[nodiscard]] std::string trimmed(const std::string& text);
 

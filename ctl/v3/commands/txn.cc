@@ -55,6 +55,18 @@ Outcome<> check_for_status(Context& context, const pb::TxnRequest& request) {
   return {};
 }
 
+// The input after the third part is for the next program. But a write there has been displaced by
+// a surplus empty line, unless an empty line before it begins another transaction. That is not
+// plausible if this one has nothing to do on success.
+Outcome<> check_fourth_part(const pb::TxnRequest& request) {
+  std::string rest = waiting_input();
+  rest.erase(0, rest.find_first_not_of(request.success().empty() ? " \t\r\n" : " \t"));
+  if (!rest.starts_with("put ") && !rest.starts_with("del ")) return {};
+  return Failure{kExitBadInput,
+                 "a request would never run: it follows the third part. Each empty line ends a "
+                 "part, so remove the surplus ones"};
+}
+
 class Txn final : public ClientCommand {
  public:
   Txn()
@@ -186,8 +198,9 @@ Outcome<> Txn::read(Context& context, pb::TxnRequest& request) {
   }
   // Editors save files without a final empty line. At a terminal, Ctrl-D cancels the transaction.
   const End end = is_terminal(STDIN_FILENO) ? End::empty_line : End::or_end_of_input;
-  return read_part(context, "failure requests (get, put, del):", end,
-                   operations(request.mutable_failure()));
+  const auto done = read_part(context, "failure requests (get, put, del):", end,
+                              operations(request.mutable_failure()));
+  return done ? check_fourth_part(request) : done;
 }
 
 }  // namespace

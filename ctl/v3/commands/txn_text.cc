@@ -258,7 +258,9 @@ Outcome<pb::RequestOp> put_operation(const Line& line) {
   if (!args) return args.error();
   const bool is_file = line.source == TxnSource::file;
   if (is_file ? args->size() != (put.ignore_value ? 1 : 2) : has_third_argument(*args)) {
-    return bad_input("put needs a key and one value; write a value with spaces in quotes");
+    return bad_input(
+        fmt::format("put needs a key and one value; write a value with spaces in quotes{}",
+                    is_file ? "" : ", and a space on each side of a comment's #"));
   }
   const auto request = put.request(*args);
   if (!request) return request.error();

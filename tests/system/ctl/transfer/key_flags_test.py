@@ -127,7 +127,10 @@ class DelAndTxnTest(StoreCase):
                             ('\nput a "open', "a quote is not closed"),
                             ('\ndel "a b', "a quote is not closed"),
                             ("\nput k two words --prev-kv", "a key and one value"),
-                            ("\nput k bug #5", "a key and one value"),
+                            ("\nput k bug #5", "a key and one value.*a comment's #"),
+                            ('mod("a") > "0"\n\nput a 1\n\n\nput b 2', "follows the third"),
+                            ('mod("a") > "0"\n\n\nput a 1\n\n\ndel b', "follows the third"),
+                            ("\n\n\nput a 1", "follows the third"),
                             ("\nget a && put b c", "its own line"),
                             ('mod("a") = "0" && mod("b") = "6"\n\nput k v', "&&.* follows"),
                             ("\nput a 1\n\nput b 2", "never run"),
@@ -404,6 +407,12 @@ class StandardInputTest(StoreCase):
                 self.assertLess(int(counts[counts.index(b"syscr:") + 1]), 1000)
                 self.assertEqual((self.pairs(), os.read(reader, 9)),
                                  ({b"k": value.encode()}, b"rest"))
+
+    def test_transactions_may_share_their_input(self):
+        with open(self.path(self.write("f", b"\nput a 1\n\n\n\nput b 2\n\n\n")), "rb") as both:
+            for _ in range(2):
+                self.assertEqual(self.start_reading(both, "txn").wait(WAIT_SECONDS), 0)
+        self.assertEqual(self.pairs(), {b"a": b"1", b"b": b"2"})
 
     def test_a_pause_in_a_non_blocking_pipe_is_not_its_end(self):
         for words, first, second in ((["put", "k"], b"a", b"b"),

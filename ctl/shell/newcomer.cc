@@ -38,7 +38,8 @@ constexpr auto kV3Limits = std::to_array<ArgumentLimit>({
     {"|put|", 2, Surplus::refused, kQuoteAdvice},
     {"|role grant-permission|", 4, Surplus::refused, kRangeAdvice},
     {"|role revoke-permission|", 3, Surplus::refused, kRangeAdvice},
-    {"|defrag|", 0, Surplus::refused, "Flags choose the members, or the data directory."},
+    {"|defrag|", 0, Surplus::refused,
+     "--endpoints or --cluster chooses the members, and --data-dir a directory."},
     {"|check perf|check datascale|", 0, Surplus::refused, "--load chooses the workload."},
     {"|downgrade cancel|", 0, Surplus::refused, "It cancels the downgrade to any version."},
     {"|get|", 2, Surplus::ignored, "It reads one key, or the range between two."},
@@ -122,11 +123,16 @@ Status check_surplus_words(const cli::Command& command, const std::vector<std::s
   const ArgumentLimit* limit = exceeded_limit(command, args.size());
   if (limit == nullptr) return {};
   if (limit->surplus == Surplus::refused) {  // the words may be parts of a secret, so none is shown
+    const auto is_truth = [](const std::string& word) { return word == "true" || word == "false"; };
+    const char* const flag_advice =
+        std::ranges::any_of(args, is_truth)
+            ? " A switch takes its value only after =, as in --flag=true."
+            : "";
     return Error{
         Code::invalid_argument,
-        fmt::format("too many arguments: {} takes {}, and got {}. {}", name_below_root(command),
+        fmt::format("too many arguments: {} takes {}, and got {}. {}{}", name_below_root(command),
                     limit->count == 0 ? "none" : std::to_string(limit->count), args.size(),
-                    limit->advice)};
+                    limit->advice, flag_advice)};
   }
   if (!is_terminal(STDERR_FILENO)) return {};
   err << "Warning: " << name_below_root(command) << " ignores";

@@ -138,6 +138,7 @@ CallResult<Response> Cluster::ask(const Call& call, Instant until, Tries tries) 
     errors.push_back(std::move(error));
     if (may_repeat && !is_last) continue;
     CallError all = tries == Tries::one ? errors.back() : all_failed(errors);
+    all.is_unsent = std::ranges::all_of(errors, &CallError::is_unsent);
     if (!is_last) all.text += (all.text.ends_with('\n') ? "" : "\n") + std::string{kMayBeDone};
     return all;
   }

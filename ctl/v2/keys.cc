@@ -63,7 +63,11 @@ Outcome<std::optional<KeyResponse>> read_response(const Response& response) {
 Outcome<KeyResponse> ask(Cluster& cluster, const KeyCall& call, Cluster::Instant until,
                          Cluster::Tries tries) {
   const auto response = cluster.ask(to_call(call), until, tries);
-  if (!response) return failure_of(kExitServerError, response.error());
+  if (!response) {
+    Failure failure = failure_of(kExitServerError, response.error());
+    if (!response.error().is_unsent) failure.after += call.advice;
+    return failure;
+  }
   auto parsed = read_response(*response);
   if (!parsed) return parsed.error();
   if (!*parsed) return marked_failure(kExitServerError, "client: response body is empty");

@@ -17,6 +17,7 @@ struct KeyCall {
   FormFields query;
   std::optional<FormFields> form;  // of a PUT or POST
   bool is_wait = false;
+  std::string_view advice{};  // ends the error if a member may have got the call, and fails it
 };
 
 // Fails with status 4: "Error:  100: Key not found (/nope) [1242]".

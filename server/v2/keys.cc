@@ -109,7 +109,10 @@ class KeyCall final : public BodyCall {
 
   void caught_up(const Status& confirmed) {
     if (!exchange().is_open()) return;
-    if (!confirmed) return fail(confirmed.error().message);
+    if (!confirmed) {
+      const char* const advice = "; quorum=false reads this member's data, which may be stale";
+      return fail(confirmed.error().message + (request_.way == Way::read ? advice : ""));
+    }
     // Like a proposal that waits for a leader, a write is dropped once its client has gone.
     if (!reads() && is_abandoned()) return fail(replica::withdrawn().message);
     check_login();

@@ -14,6 +14,10 @@ const FlagSpec kQuorumFlag{"quorum, q",
                            "read through the Raft log; --quorum=false allows a stale result",
                            {}};
 
+constexpr const char* kStaleReadAdvice =
+    "A read needs a quorum. With --quorum=false, it returns a member's own data, which may be "
+    "stale.\n";
+
 std::string truth(bool value) {
   return value ? "true" : "false";
 }
@@ -27,7 +31,11 @@ Outcome<KeyResponse> read_key(const Request& request, const std::string& key) {
   // etcdctl always sends the parameter, but quorum=false asks for a read that may be stale.
   if (options.is_given("quorum")) query.emplace_back("quorum", truth(options.boolean("quorum")));
   return ask((*session)->cluster(),
-             {.method = "GET", .key = key, .query = std::move(query), .form = std::nullopt},
+             {.method = "GET",
+              .key = key,
+              .query = std::move(query),
+              .form = std::nullopt,
+              .advice = options.is_given("quorum") ? "" : kStaleReadAdvice},
              (*session)->until());
 }
 

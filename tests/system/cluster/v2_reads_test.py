@@ -49,11 +49,17 @@ class V2ReadsTest(MemberCase):
             words = ("--v2", endpoints(member), "--no-sync")
             refused = run_ctl(*words, "--total-timeout=1s", command, "/a")
             self.assertEqual((refused.returncode, refused.stdout), (4, ""))
+            self.assertIn("--quorum=false", refused.stderr)
+            unreached = run_ctl("--v2", endpoints(other), "--no-sync", command, "/a")
+            self.assertNotIn("--quorum", unreached.stderr)
             stale = run_ctl(*words, "--timeout=60s", "--total-timeout=60s", command,
                             "--quorum=false", "/a")
             self.assertEqual(stale.stdout, output)
         for read, connection in waiting.items():
-            self.assertEqual(connection.getresponse().status, 500, read)
+            response = connection.getresponse()
+            self.assertEqual(response.status, 500, read)
+            if read == ("GET", "/v2/keys/a"):
+                self.assertIn(b"quorum=false", response.read())
 
 
 if __name__ == "__main__":

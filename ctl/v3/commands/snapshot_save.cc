@@ -87,6 +87,20 @@ Outcome<> check_plain_save(const std::string& target, Invocation& invocation) {
   return {};
 }
 
+// A folder that already mixes both kinds may do so on purpose.
+Outcome<> check_plain_object(SnapshotTarget& target, std::ostream& err) {
+  const auto [has_encrypted, has_plain] = target.neighbours();
+  if (!has_encrypted) return {};
+  if (!has_plain) {
+    return bad_args(target.name() +
+                    " would not be encrypted, but the other backups in its folder are. Give an age "
+                    "public key in --recipients, or choose another folder");
+  }
+  err << "Warning: " << target.name()
+      << " is not encrypted, but other backups in its folder are. Use --recipients.\n";
+  return {};
+}
+
 // Only the flags choose the format, but other programs will trust the name.
 void warn_of_misleading_name(const std::string& target, const Packing& packing, std::ostream& err) {
   std::string ending = std::filesystem::path{target}.extension().string();
@@ -438,9 +452,10 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
   }
   SaveJob job{context, args[0], *packed};
   if (auto opened = job.open(); !opened) return opened;
-  if (is_plain && job.download().target().is_among_encrypted()) {
-    context.err() << "Warning: " << job.download().target().name()
-                  << " is not encrypted, but other backups in its folder are. Use --recipients.\n";
+  if (is_plain) {
+    if (auto checked = check_plain_object(job.download().target(), context.err()); !checked) {
+      return checked;
+    }
   }
   const Staleness staleness = *accepts_stale ? Staleness::is_accepted : Staleness::fails;
   const auto saved = only ? job.save_only(*only, staleness) : job.save_any(*config);

@@ -50,23 +50,30 @@ Status SnapshotTarget::open_object(Packing& packing, std::function<bool()> is_ca
   return {};
 }
 
-// A server's snapshots are in v1-*/snapshots/ (server/backup/bucket/layout.h). The result is only
-// for a warning, so one page of each folder is enough, and a failed listing counts as empty.
-bool SnapshotTarget::is_among_encrypted() {
+// A server's snapshots are in v1-*/snapshots/ (server/backup/bucket/layout.h). One page of each
+// folder shows its habit. A failed listing counts as empty, because a save needs no right to list.
+SnapshotTarget::Neighbours SnapshotTarget::neighbours() {
   constexpr std::size_t kFoldersMax = 20;
-  if (!client_) return false;
-  bool is_found = false;
+  Neighbours found;
+  if (!client_) return found;
   std::vector<std::string> folders{folder_};
-  for (std::size_t at = 0; !is_found && at < std::min(folders.size(), kFoldersMax); ++at) {
+  for (std::size_t at = 0; !found.has_encrypted && at < std::min(folders.size(), kFoldersMax);
+       ++at) {
     (void)client_->list({.prefix = folders[at], .is_shallow = true}, [&](const s3::Page& page) {
-      for (const s3::Object& each : page.objects) is_found = is_found || each.key.ends_with(".age");
+      for (const s3::Object& each : page.objects) {
+        if (each.key.ends_with(".age")) {
+          found.has_encrypted = true;
+        } else if (each.key.find(".db", folders[at].size()) != std::string::npos) {
+          found.has_plain = true;
+        }
+      }
       for (const std::string& each : page.folders) {
         if (at == 0 && each.starts_with(folder_ + "v1-")) folders.push_back(each + "snapshots/");
       }
       return page.objects.empty() && page.folders.empty();
     });
   }
-  return is_found;
+  return found;
 }
 
 // An upload needs its key from the start. If the listing fails, the object may exist.

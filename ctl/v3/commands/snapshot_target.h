@@ -26,8 +26,12 @@ class SnapshotTarget {
   Status open(const std::string& argument, Packing packing, std::function<bool()> is_cancelled);
 
   [[nodiscard]] const std::string& name() const { return name_; }
-  // True if the target is an object, and its folder holds encrypted backups. Asks the store.
-  [[nodiscard]] bool is_among_encrypted();
+  // The kinds of backups in the folder of an object; none for a file. Asks the store.
+  struct Neighbours {
+    bool has_encrypted = false;
+    bool has_plain = false;
+  };
+  [[nodiscard]] Neighbours neighbours();
   // Call before append(). A file or an object that has the name then stays, and name() becomes
   // NAME.stale, at the latest in finish().
   void mark_stale();

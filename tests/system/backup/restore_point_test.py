@@ -257,12 +257,14 @@ class PlainTest(PointCase):
         self.assertEqual(os.listdir(self.path("saved")) + self.keys("a.db"), [])
 
         self.await_uploaded(1)
+        self.assertIn("another folder", self.fails(*save, self.url + "/plain.db"))
+        self.assertEqual([key for key in self.keys() if "plain.db" in key], [])
         encrypt = f"--recipients={self.recipient}"
         manual = f"s3://{self.bucket}/manual"
         for words, variables, warns in (
                 ((file,), {"ETCD_BACKUP_RECIPIENTS": self.recipient}, True),
                 ((file,), {"SOPS_AGE_RECIPIENTS": self.recipient}, False),
-                ((self.url,), {}, True), ((self.url + "/a.db.age", encrypt), {}, False),
+                ((self.url + "/a.db.age", encrypt), {}, False),
                 ((manual + "/a.db",), {}, False), ((manual, encrypt), {}, False),
                 ((manual + "/b.db",), {}, True)):
             done = run_ctl(*save, *words, variables=variables)

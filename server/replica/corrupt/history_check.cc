@@ -111,7 +111,8 @@ void HistoryCheck::fail(const Tally& tally) {
       "corrupt. If the data of the others is right: " +
       std::string{kHowToReplaceMember} +
       ". If the data of this member is right: stop all members, and restore all from the same "
-      "snapshot. --experimental-initial-corrupt-check=false skips this check";
+      "snapshot, with the same release and --bump-revision. "
+      "--experimental-initial-corrupt-check=false skips this check";
   // Without an independent majority against this member, the others may be the corrupt ones.
   std::vector<MemberId> origins;
   for (const auto& [id, voter] : voters_) {

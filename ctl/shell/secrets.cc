@@ -39,7 +39,32 @@ std::string masked_flag(const std::string& word) {
          without_secret(word.substr(0, equals), word.substr(equals + 1));
 }
 
+// True for "http://ann:begin", whose last colon cannot begin a port.
+bool ends_within_password(const std::string& item) {
+  if (item.starts_with("unix") || item.find_first_of("@[") != std::string::npos) return false;
+  const auto scheme = item.find("://");
+  const auto colon = item.find(':', scheme == std::string::npos ? 0 : scheme + 3);
+  if (colon == std::string::npos) return false;
+  const auto end = item.find_first_not_of("0123456789", colon + 1);
+  return end == std::string::npos ? item.ends_with(':') : end == colon + 1 || item[end] != '/';
+}
+
 }  // namespace
+
+std::vector<std::string> without_passwords(const std::vector<std::string>& items) {
+  std::vector<std::string> masked;
+  for (auto item = items.begin(); item != items.end(); ++item) {
+    std::string endpoint = *item;
+    const auto last = std::find_if(item, items.end(), [](const std::string& each) {
+      return each.find('@') != std::string::npos;
+    });
+    if (last != items.end() && ends_within_password(endpoint)) {
+      while (item != last) endpoint.append(",").append(*++item);
+    }
+    masked.push_back(without_password(std::move(endpoint)));
+  }
+  return masked;
+}
 
 std::string without_secret(std::string_view name, const std::string& value) {
   if (pack::has_secret_key(value)) return kMask;
@@ -48,9 +73,7 @@ std::string without_secret(std::string_view name, const std::string& value) {
   const bool names_secret = has("pass") || has("pwd") || has("secret") || has("token");
   if (names_secret && !value.empty() && !lower.ends_with("file")) return kMask;
   if (has("user") || lower == "-u" || lower == "--u") return masked_login(value);
-  std::vector<std::string> items = split_commas(value);
-  for (std::string& item : items) item = without_password(item);
-  return join_commas(items);
+  return join_commas(without_passwords(split_commas(value)));
 }
 
 std::vector<std::string> without_secrets(const std::vector<std::string>& words) {

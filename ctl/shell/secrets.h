@@ -9,6 +9,9 @@
 
 namespace quorate::ctl {
 
+// without_password() for each endpoint of a list. Joins the parts of a password that has commas.
+[[nodiscard]] std::vector<std::string> without_passwords(const std::vector<std::string>& items);
+
 // The value of a flag or of a variable, with *** in place of a password or token. The name need not
 // be a known one: a misspelled ETCDCTL_PASSWD holds a password too.
 [[nodiscard]] std::string without_secret(std::string_view name, const std::string& value);

@@ -82,13 +82,14 @@ std::vector<std::string> endpoints_of(const Sources& sources, const dial::TlsSet
                          sources.saved("insecure-transport") == "false";
   const char* scheme = sources.has_context() && wants_tls ? "https://" : "http://";
   std::vector<std::string> endpoints;
-  for (const std::string& text : split_commas(list.empty() ? kDefaultEndpoints : list)) {
+  if (list.empty()) list = kDefaultEndpoints;
+  for (const std::string& text : without_passwords(split_commas(list))) {
     std::string endpoint{trimmed(text)};
     while (endpoint.ends_with('/')) endpoint.pop_back();
     // etcdctl refuses an address without a scheme here. We accept it, as it is usual for v3.
     const bool has_scheme =
         endpoint.find("://") != std::string::npos || endpoint.starts_with("unix");
-    endpoints.push_back(without_password(has_scheme ? endpoint : scheme + endpoint));
+    endpoints.push_back(has_scheme ? endpoint : scheme + endpoint);
   }
   return endpoints;
 }

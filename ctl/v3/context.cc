@@ -116,7 +116,7 @@ Outcome<> Context::complete_flags() {
     saved_flags_.push_back(setting);
   }
   mute_notes_for_format(command_, err());  // a variable may have chosen the format
-  for (std::string& endpoint : flags_.endpoints) endpoint = without_password(endpoint);
+  flags_.endpoints = without_passwords(flags_.endpoints);
   if (!flags_.debug) return {};
   for (const Flag& each : inherited) {
     err() << variable_name(each.name) << '=' << without_secret(each.name, each.text()) << '\n';

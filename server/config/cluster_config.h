@@ -47,7 +47,7 @@ struct JoinConfig {
   std::string user;                    // --join-user: "name" or "name:password"
   std::string password;                // --join-password
   std::string password_file;           // --join-password-file
-  // --join-cacert, --join-cert, --join-key. load() fills in the member's own files for clients.
+  // --join-cacert, --join-cert, --join-key. The last two default to the member's own, by load().
   std::string cacert;
   std::string cert;
   std::string key;

@@ -8,6 +8,7 @@
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 #include "common/text/url.h"
+#include "server/config/flags/secrets.h"
 
 namespace quorate::tcp_gateway {
 namespace {
@@ -30,7 +31,8 @@ ServiceHost parse_target(const std::string& text) {
       return {.port = port, .name = std::string{parts->host}};
     }
   }
-  throw std::runtime_error{"error parsing endpoint " + go_quoted(text) + ": write HOST:PORT"};
+  throw std::runtime_error{"error parsing endpoint " + go_quoted(config::loggable({}, text)) +
+                           ": write HOST:PORT"};
 }
 
 Status shake_hands(EventLoop& loop, const ServiceHost& target, const dial::TlsContext& tls,

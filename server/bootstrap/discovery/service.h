@@ -38,6 +38,14 @@ class Service {
           .skip_verify = settings.insecure_skip_tls_verify};
 }
 
+// For a remote `url` without TLS, beside a password and TLS flags.
+[[nodiscard]] inline Error tls_contradiction(const std::string& url) {
+  return {Code::invalid_argument,
+          "TLS flags are set, but the connection to " + url +
+              " would have no TLS, so it gets no password. Use only https:// URLs, or remove the "
+              "TLS flags of discovery, such as --discovery-cacert"};
+}
+
 // Neither connects yet. They fail on bad settings. The loop must outlive the service.
 Result<std::unique_ptr<Service>> make_v2_service(EventLoop& loop,
                                                  const config::DiscoveryConfig& settings);

@@ -1,6 +1,7 @@
 // The discovery protocol of etcd up to 3.6: a directory of a v2 store, named by a URL.
 #include <algorithm>
 
+#include "common/client/login_rule.h"
 #include "common/json/reader.h"
 #include "server/bootstrap/discovery/service.h"
 #include "server/bootstrap/discovery/web_client.h"
@@ -119,6 +120,13 @@ Result<std::unique_ptr<Service>> make_v2_service(EventLoop& loop,
   if (!directory) return bad_flag("invalid URL in --discovery", directory.error());
   while (directory->path.ends_with('/')) directory->path.pop_back();
   if (!settings.user.empty()) directory->login = settings.user + ':' + settings.password;
+  // With a proxy, the TLS flags may be meant for it.
+  const bool asks_for_tls = tls_settings(settings) != dial::TlsSettings{} && settings.proxy.empty();
+  const Url& origin = directory->origin;
+  if (asks_for_tls && !directory->login.empty() && !origin.is_tls() &&
+      !client::is_local(origin.text())) {
+    return tls_contradiction(origin.text());
+  }
   std::optional<http::WebAddress> proxy;
   if (!settings.proxy.empty()) {
     const bool has_scheme = settings.proxy.find("://") != std::string::npos;

@@ -5,6 +5,7 @@
 
 #include "common/client/client.h"
 #include "common/client/errors.h"
+#include "common/client/login_rule.h"
 #include "common/text/comma_list.h"
 #include "common/text/prefix_end.h"
 #include "proto/rpc.pb.h"
@@ -156,11 +157,14 @@ Result<std::unique_ptr<Service>> make_v3_service(EventLoop& loop,
   grpc::ChannelOptions options;
   for (const std::string& each : settings.endpoints) options.endpoints.emplace_back(trimmed(each));
   const dial::TlsSettings tls = tls_settings(settings);
-  if (grpc::wants_tls(options.endpoints,
-                      tls != dial::TlsSettings{} || !settings.insecure_transport)) {
+  const bool asks_for_tls = tls != dial::TlsSettings{} || !settings.insecure_transport;
+  if (grpc::wants_tls(options.endpoints, asks_for_tls)) {
     auto context = dial::make_tls_context(tls);
     if (!context) return context.error();
     options.tls = std::move(*context);
+  } else if (asks_for_tls && !settings.password.empty()) {
+    const auto remote = std::ranges::find_if_not(options.endpoints, client::is_local);
+    if (remote != options.endpoints.end()) return tls_contradiction(*remote);
   }
   options.connect_timeout = settings.dial_timeout;
   if (settings.keepalive_time.count() > 0) {

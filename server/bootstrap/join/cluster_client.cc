@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/client/errors.h"
+#include "common/client/login_rule.h"
 #include "proto/rpc.pb.h"
 #include "server/config/password_file.h"
 
@@ -28,14 +29,21 @@ client::Credentials login_of(const config::Config& config) {
 }
 
 dial::TlsSettings tls_settings_of(const config::Config& config) {
+  const config::TlsConfig& own = config.client_tls;
   dial::TlsSettings settings;
-  settings.ca_file = config.join.cacert;
+  settings.ca_file = config.join.cacert.empty() ? own.trusted_ca_file : config.join.cacert;
   settings.cert_file = config.join.cert;
   settings.key_file = config.join.key;
   // With --auto-tls each member signs its own certificate, so none can be verified.
-  const config::TlsConfig& own = config.client_tls;
   settings.skip_verify = own.auto_tls && !own.has_certificate() && settings.ca_file.empty();
   return settings;
+}
+
+// The member's own files do not count: it may serve clients both with TLS and without.
+bool asks_for_tls(const config::Config& config) {
+  const std::string& cert = config.join.cert;
+  return !config.join.cacert.empty() || (!cert.empty() && cert != config.client_tls.cert_file &&
+                                         cert != config.client_tls.client_cert_file);
 }
 
 // Checking a password can take longer than a call may.
@@ -82,6 +90,13 @@ ClusterClient::ClusterClient(const config::Config& config, std::vector<Url> urls
       timeout_{timeout},
       login_{login_of(config), url_texts(urls_)},
       tls_{tls_settings_of(config), [](auto& /*context*/) { return Status{}; }} {
+  for (const Url& url : urls_) {
+    if (!login_.has_password() || !asks_for_tls(config)) break;
+    if (url.is_tls() || client::is_local(url.text())) continue;
+    throw std::runtime_error{"TLS flags are set, but the connection to " + url.text() +
+                             " would have no TLS, so it gets no password. Write https:// in "
+                             "--join, or remove --join-cacert, --join-cert and --join-key"};
+  }
   if (std::ranges::none_of(urls_, &Url::is_tls)) return;
   if (const auto context = tls_.newest(); !context) {
     throw std::runtime_error{"cannot use TLS for --join: " + context.error().message +

@@ -239,7 +239,6 @@ void fill_join_defaults(Config& c, const Result<std::string>& default_host) {
     sort_unique(*urls);
   }
   const TlsConfig& own = c.client_tls;
-  if (c.join.cacert.empty()) c.join.cacert = own.trusted_ca_file;
   if (!c.join.cert.empty()) return;
   const bool has_second = !own.client_cert_file.empty();
   // Members that demand no certificate may refuse one that they cannot verify.

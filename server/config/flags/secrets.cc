@@ -20,13 +20,19 @@ std::string loggable(std::string_view name, std::string_view value) {
   const bool is_login = has("join") || has("discovery") || has("rootpas");
   const bool is_token = has("token") && !has("cluster") && !has("authtoken") && !is_login;
   if (has(is_login ? "pas" : "pass") || has("pwd") || has("secret") || is_token) return "***";
-  if (const auto colon = value.find(':'); has("user") && colon != value.npos) {
+  const bool names_user = has("user") || has("credential") || bare.ends_with("auth");
+  if (const auto colon = value.find(':'); names_user && colon != value.npos) {
     return std::string{value.substr(0, colon)} + ":***";
   }
-  if (!is_login && !value.starts_with("http")) return std::string{value};
-  // "http://root:secret@host:2379"
+  // A list of flags, which some units keep in ETCD_OPTS.
+  const auto holds = [&](std::string_view part) { return value.find(part) != value.npos; };
+  if (has("opts") && (holds("password") || holds("-user"))) return "***";
+  // "http://root:secret@host:2379", or only "root:secret@host:2379"
   const auto at = value.rfind('@');
-  return at == value.npos ? std::string{value} : "***" + std::string{value.substr(at)};
+  if (at == value.npos) return std::string{value};
+  const bool is_address =
+      is_login || value.starts_with("http") || (value.find(':') < at && !holds("unix"));
+  return is_address ? "***" + std::string{value.substr(at)} : std::string{value};
 }
 
 std::string loggable(std::string_view assignment) {

@@ -58,7 +58,7 @@ class Output(SecretsCase):
 
     def test_commands_that_succeed_mask_the_password_of_an_endpoint(self):
         server = self.single()
-        for password in (SECRET, f"a/{SECRET}", f"a@b/{SECRET}"):
+        for password in (SECRET, f"a/{SECRET}", f"a@b/{SECRET}", f"{SECRET},b,{SECRET}"):
             at = f"--endpoints=http://ann:{password}@127.0.0.1:{server.port}"
             for text in ("--debug get k", "--v2 --debug ls", "endpoint status", "endpoint health",
                          "endpoint hashkv -w json", "defrag", "status --report -"):
@@ -77,10 +77,12 @@ class Output(SecretsCase):
         server = self.member("a")
         server.environment = {
             "ETCD_PASSWORD": SECRET, "ETCD_TOKEN": SECRET, "ETCD_USERNAME": f"ann:{SECRET}",
-            "ETCD_ENDPOINTS": f"http://ann:{SECRET}@db:2379"}
+            "ETCD_ENDPOINTS": f"http://ann:{SECRET}@db:2379",
+            "ETCD_HOSTS": f"ann:{SECRET}@db:2379", "ETCD_AUTH": f"ann:{SECRET}",
+            "ETCD_CREDENTIALS": f"ann:{SECRET}", "ETCD_OPTS": f"--join-password {SECRET}"}
         server.forms([server])
         server.start()
-        self.assertEqual(server.log().count("unrecognized environment variable"), 4)
+        self.assertEqual(server.log().count("unrecognized environment variable"), 8)
         self.assertNotIn(SECRET, server.log())
 
 
@@ -199,6 +201,23 @@ class TlsFlags(SecretsCase):
             self.assertIn("TLS flags are set, but", self.line(text, stdin="pw\n"), text)
         self.line(f"{at} --user=root:pw get k", 128, ETCDCTL_CACERT="ca.crt")
         self.assertEqual(self.relay.carried, b"")
+
+    def test_no_server_sends_a_password_to_a_remote_http_url(self):
+        ca, cert, key = (self.path(name) for name in ("ca.crt", "user.crt", "user.key"))
+        join = (f"--join={self.remote}", "--join-user=root:pw")
+        discovery = ("--discovery-user=root:pw", f"--discovery-cacert={ca}")
+        for flags in ((*join, f"--join-cacert={ca}", f"--trusted-ca-file={ca}"),
+                      (*join, f"--join-cert={cert}", f"--join-key={key}"),
+                      (*discovery, f"--discovery-endpoints={self.remote}", "--discovery-token=t"),
+                      (*discovery, f"--discovery={self.remote}/v2/keys/t")):
+            member = self.member("b", *flags)
+            member.advertises(member.peer_url)
+            self.assertIn("TLS flags are set, but", self.refusal(member), flags)
+        self.assertNotIn(b"root", self.relay.carried)
+        # A member's own CA asks nothing of its connections to others.
+        member = self.member("c", *join, f"--trusted-ca-file={ca}")
+        member.advertises(member.peer_url)
+        member.start()
 
     def test_a_local_endpoint_does_not_pass_the_password_to_an_advertised_one(self):
         text = f"{endpoints(self.server)} --user=root:{SECRET} endpoint status --cluster"

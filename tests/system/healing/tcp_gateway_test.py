@@ -209,6 +209,7 @@ class Words(Case):
     def test_bad_words_are_refused(self):
         for word, expected in (("--endpoints=a.test", "error parsing endpoint"),
                                ("--endpoints=a.test:70000", "error parsing endpoint"),
+                               ("--endpoints=http://ann:pw@a.test:1", '"***@a.test:1"'),
                                ("--endpoints=", "no endpoints found"),
                                ("--endpoints=nobody.test:1", "failed to resolve endpoint host"),
                                ("--discovery-srv=nobody.test", "dns lookup errors"),

@@ -310,7 +310,7 @@ std::optional<std::string> value_in_line(const std::string& key, std::string lin
 // True if more clients or peers would be served without this setting.
 bool protects_access(const std::string& key, const std::string& value) {
   constexpr std::string_view kKeys =
-      " allowed-cn allowed-hostname auto-tls cert-file client-cert-auth client-crl-file cors "
+      " allowed-cn allowed-hostname auto-tls cert-file client-cert-auth client-crl-file "
       "host-whitelist peer-crl-file root-password-file trusted-ca-file ";
   const bool is_off = YamlNode{.text = value}.boolean() == false;
   if (key == "enable-v2") return is_off;

@@ -28,6 +28,7 @@ struct KnownName {
 // The first row that matches counts.
 constexpr KnownName kProtectiveNames[] = {
     {"crtfile", 0, AsksIf::never},
+    {"certpath", 0, AsksIf::never},
     {"certauth", 2, AsksIf::on, Protection::certificate},
     {"certauthenabled", 0, AsksIf::on, Protection::certificate},
     {"certauthentication", 0, AsksIf::on, Protection::certificate},
@@ -131,6 +132,15 @@ void UnreadSettings::add(std::string_view name, std::string_view value, const st
   const bool is_for_peers =
       match->is_for_peers || bare_name(name).find("peer") != std::string::npos;
   all_.push_back({label_for(name), match->known->protection, is_for_peers, advice});
+  // These names come from other programs, so no suggestion for a typo leads to ours.
+  const std::string_view bare = match->known->bare;
+  if (bare == "cafile") {
+    all_.back().advice += is_for_peers ? " The flag for a CA is --peer-trusted-ca-file."
+                                       : " The flag for a CA is --trusted-ca-file.";
+  } else if (match->known->protection == Protection::login && bare != "rootpasswordfile" &&
+             advice.find("--root-password-file") == std::string::npos) {
+    all_.back().advice += " --root-password-file enables authentication.";
+  }
 }
 
 // Wrong quotes join two arguments, an empty variable makes a flag the value of the one before, and

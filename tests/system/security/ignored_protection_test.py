@@ -71,6 +71,17 @@ class IgnoredProtection(MemberCase):
             self.assert_reported(member.start(), None)
             member.stop()
 
+    def test_the_refusal_of_another_programs_setting_names_ours(self):
+        member = self.member("a")
+        for text, flag in (("root-password: hidden", "--root-password-file"),
+                           ("  ca-file: ca.crt", "--trusted-ca-file")):
+            self.assertIn(flag, self.refusal(member, self.with_file(member, text)))
+
+    def test_a_scripts_directory_of_certificates_asks_for_nothing(self):
+        member = self.member("a")
+        member.environment = {"ETCD_CERT_PATH": "certs"}
+        self.assertNotIn("a setting does not", member.start(self.with_file(member, "")).log())
+
     def test_a_request_for_a_login_is_reported_only_while_authentication_is_off(self):
         member = self.single("--bcrypt-cost=4")
         member.stop()

@@ -272,7 +272,7 @@ TEST_CASE("a setting that protects access must not follow the end of the setting
       CHECK_MESSAGE(error_of(start + rest).find("protects access") != std::string::npos, rest);
     }
     CHECK(error_of(start + "client-transport-security:\n  cert-file: # none\n  auto-tls: false\n"
-                           "  trusted-ca-file: ''\ncors: '*'\nenable-v2: true\n") == "");
+                           "  trusted-ca-file: ''\ncors: http://a:1\nenable-v2: true\n") == "");
   }
   CHECK(error_of("host-whitelist: a\n---\nhost-whitelist: b\n") == "");
 }

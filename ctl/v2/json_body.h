@@ -16,8 +16,12 @@ inline constexpr const char* kNoJson =
   return json::Value::parse(response.body)["message"].text();
 }
 
+// etcdctl drops the server's message. It is kept if it tells how to open v2 to guests.
 [[nodiscard]] inline CallError unexpected_status(const Response& response) {
-  return {"unexpected status code " + std::to_string(response.status), {}, false};
+  std::string text = "unexpected status code " + std::to_string(response.status);
+  const std::string message = message_of(response);
+  if (message.find("--enable-v2") != std::string::npos) text += " (" + message + ")";
+  return {std::move(text), {}, false};
 }
 
 }  // namespace quorate::ctl::v2

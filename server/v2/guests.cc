@@ -65,7 +65,7 @@ void warn_of_guests(Context& context, const Log& log) {
   const bool was_on = std::exchange(context.had_v3_authentication, is_on);
   if (!is_on || was_on || !serves_guests(context)) return;
   const char* const advice = v2store::has_authentication(context.v2_store())
-                                 ? "revoke the permissions of the v2 role guest"
+                                 ? "keep the v2 role guest without permissions"
                                  : "enable v2 authentication";
   log.warn(
       "v3 authentication does not cover the v2 API (/v2), which serves clients without credentials",

@@ -65,6 +65,8 @@ class GuestsTest(MemberCase):
                 self.assertEqual(status, 401, path)
                 self.assertIn("--enable-v2", line)
             restart(member)
+        for words in (["cluster-health"], ["member", "list"]):
+            self.assertIn("--enable-v2", ctl(member, "--v2", *words).stderr)
         self.assertIn('"value":"1"', must(member, "GET", "/v2/keys/a", login=V3_ROOT))
         self.assertNotIn(WARNING, member.log())
 
@@ -86,6 +88,7 @@ class GuestsTest(MemberCase):
         self.assertEqual(set_key(member), 401)
         self.assertEqual(ctl(member, "--v2", "-u", "bob:pw", "set", "a", "2").stdout, "2\n")
         restart(member, "--enable-v2")
+        member.await_line("keep the v2 role guest without permissions")
         self.assertEqual(set_key(member), 200)
 
     def test_the_keys_and_users_of_root_let_no_guest_in_on_any_member(self):

@@ -59,7 +59,7 @@ void AuthEnable::warn_of_v2(Context& context, const ClientConfig& config) {
   const bool has_own_users = page->find("true") != std::string::npos;
   context.err() << "Warning: this does not cover the v2 API (/v2), which still serves clients "
                    "without authentication. "
-                << (has_own_users ? "Revoke the permissions of its role guest"
+                << (has_own_users ? "Keep its role guest without permissions"
                                   : "Enable its own authentication (quoratectl --v2 auth enable)")
                 << ", or start the servers with --enable-v2=false.\n";
 }

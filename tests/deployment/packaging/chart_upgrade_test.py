@@ -97,6 +97,16 @@ class Upgrade(unittest.TestCase):
         self.assert_outcome(live, {"networkPolicy": {"allowExternal": False}},
                             "Set networkPolicy.enabled=true")
 
+    def test_a_later_default_deny_does_not_take_the_policy_that_connects_the_members(self):
+        own = {"metadata": {"name": "shop-quorate",
+                            "annotations": {"meta.helm.sh/release-name": "shop"}},
+               "spec": {"podSelector": {}}}
+        for rules, stays in (({}, True), ({"ingress": [{"ports": [{"port": 2379}]}]}, False)):
+            other = {"metadata": {"name": "later"}, "spec": {"podSelector": {}} | rules}
+            done = self.upgrade({"NetworkPolicy/": {"items": [other, own]}}, {})
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertEqual("kind: NetworkPolicy" in done.stdout, stays, rules)
+
     def test_a_scale_down_drops_no_ready_pod(self):
         for pods, count, more, refusal in (
                 ("RRR", 2, {}, "for shop-quorate-2 first"), ("RRc", 2, {}, ""),

@@ -8,24 +8,31 @@ the client port. So by default it must not undo another policy that restricts th
 {{- else if not (include "quorate.otherPolicies" .) }}true{{ end }}
 {{- end }}
 
-{{- /* The names of the ingress policies from outside this release that select a member. */}}
+{{- /*
+The names of the ingress policies from outside this release that select a member. Empty if they
+admit nobody and the chart's policy is live: without it, the members could not reach each other.
+*/}}
 {{- define "quorate.otherPolicies" -}}
 {{- $labels := include "quorate.labelsWith" (list . .Values.podLabels) | fromYaml }}
 {{- $names := list }}
+{{- $isLive := false }}
+{{- $othersAdmit := false }}
 {{- range $policy := (include "quorate.lookup" (list . "networking.k8s.io/v1" "NetworkPolicy" "") | fromJson).items }}
 {{- $annotations := .metadata.annotations | default dict }}
 {{- $isOwn := and (eq (get $annotations "meta.helm.sh/release-name") $.Release.Name) (eq (get $annotations "meta.helm.sh/release-namespace" | default $.Release.Namespace) $.Release.Namespace) }}
+{{- $isLive = or $isLive (and $isOwn (eq .metadata.name (include "quorate.fullname" $))) }}
 {{- if and (not $isOwn) (has "Ingress" (.spec.policyTypes | default (list "Ingress"))) }}
 {{- range $number := $.Values.replicaCount | default 3 | int | until }}
 {{- /* Kubernetes adds these labels to each pod of a StatefulSet. */}}
 {{- $added := dict "statefulset.kubernetes.io/pod-name" (printf "%s-%d" (include "quorate.fullname" $) $number) "apps.kubernetes.io/pod-index" (toString $number) "controller-revision-hash" "" }}
 {{- if include "quorate.selects" (list ($policy.spec.podSelector | default dict) (merge $added $labels)) }}
 {{- $names = append $names $policy.metadata.name }}
+{{- $othersAdmit = or $othersAdmit $policy.spec.ingress }}
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
-{{- uniq $names | join ", " }}
+{{- if or $othersAdmit (not $isLive) }}{{ uniq $names | join ", " }}{{ end }}
 {{- end }}
 
 {{- /* Takes a label selector and labels. Empty unless they match. */}}

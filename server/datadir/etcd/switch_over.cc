@@ -9,6 +9,7 @@
 #include "common/fs/copy_file.h"
 #include "common/fs/durable.h"
 #include "common/fs/posix_disk.h"
+#include "server/backend/sqlite/backend_link.h"
 #include "server/datadir/etcd/records.h"
 #include "server/datadir/file_owner.h"
 #include "server/datadir/guard.h"
@@ -146,6 +147,18 @@ Status replace_snap(const Layout& place, const Move& move) {
   if (!is_present(successor)) return {};
   const Status moved = is_present(snap) ? move_durably(snap, move.kept / kSnap) : Status{};
   return moved ? move_durably(successor, snap) : moved;
+}
+
+// The directory stays, because overlayfs cannot rename one of a lower layer (Linux's overlayfs.rst,
+// "Renaming directories").
+Status move_database(const Layout& place, const fs::path& to) {
+  const fs::path& database = place.etcd_backend;
+  Status done = make_directory(place, to);
+  // These pages are a part of the database. They go first, because a start deletes them.
+  if (done && backend::has_pages_ahead(database) && !backend::has_stopper(database)) {
+    done = move_durably(database.native() + "-wal", to / "db-wal");
+  }
+  return done ? move_durably(database, to / "db") : done;
 }
 
 // Steps 4 to 6. Earlier releases know nothing of DIR/proxy, but refuse a directory with etcd's
@@ -315,11 +328,17 @@ Result<std::vector<fs::path>> own_files(const Layout& place) {
 }
 
 Result<fs::path> set_snap_aside(const Layout& place) {
-  const Move move = next_move(place, Program::quorate);
-  Status done = make_directory(place, move.kept);
-  if (done) done = move_durably(place.member / kSnap, move.kept / kSnap);
+  const fs::path kept = next_move(place, Program::quorate).kept;
+  const fs::path snap = place.member / kSnap;
+  Status done = make_directory(place, kept);
+  // A symbolic link may lead to another disk, which no file can leave by a rename.
+  if (std::error_code ignored; done && fs::is_symlink(snap, ignored)) {
+    done = move_durably(snap, kept / kSnap);
+  } else if (done) {
+    done = move_database(place, kept / kSnap);
+  }
   if (!done) return done.error();
-  return move.kept;
+  return kept;
 }
 
 Result<fs::path> copy_snap_aside(const Layout& place) {

@@ -50,8 +50,8 @@ Status finish_switch(const Layout& place);
 // The files of Quorate in the directory and in its WAL's directory, without guard and lock.
 [[nodiscard]] Result<std::vector<std::filesystem::path>> own_files(const Layout& place);
 
-// Both make a new kept directory, and return it. The first moves the directory member/snap there.
-// The second copies snap/db.
+// Both make a new kept directory, and return it. The first moves snap/db there, and the second
+// copies it.
 [[nodiscard]] Result<std::filesystem::path> set_snap_aside(const Layout& place);
 [[nodiscard]] Result<std::filesystem::path> copy_snap_aside(const Layout& place);
 

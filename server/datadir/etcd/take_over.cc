@@ -94,10 +94,7 @@ Status clear_failed_start(const Layout& place, const Log& log) {
 
 // A file that differs from the backend is kept, whatever it holds: it may be a user's only backup.
 Status clear_backend_copy(const Layout& place, const Log& log) {
-  const bool may_be_older = backend::has_pages_ahead(place.backend) &&
-                            is_sqlite_database(place.etcd_backend) &&
-                            !backend::is_relinking(place.backend);
-  if (PosixDisk disk; !may_be_older && stands_for_backend(place.etcd_backend)) {
+  if (PosixDisk disk; stands_for_backend(place.etcd_backend)) {
     if (backend::make_hard_link(place.backend)) return {};
     return remove_durably(disk, place.etcd_backend);
   }

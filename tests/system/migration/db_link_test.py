@@ -343,17 +343,42 @@ class DbLinkTest(SnapshotCase):
         self.ctl("defrag", "--data-dir=a")
         self.assertEqual(self.kept(), [backup])
 
-    def test_a_copy_of_table_db_is_kept_while_table_db_wal_has_later_writes(self):
+    def test_a_copy_of_a_killed_member_keeps_no_second_backend(self):
         member = self.stopped()
-        backup = self.read(DB)
-        shell = member.open_shell("CREATE TABLE extra(x);")
+        shell = member.open_shell("CREATE TABLE extra(x);")  # leaves pages in table.db-wal
         shell.kill()
         shell.communicate()
-        os.remove(self.path(DB))
-        self.write(DB, backup)
-        self.assertEqual(self.read(TABLE), backup)
-        self.ctl("defrag", "--data-dir=a")
-        self.assertEqual(self.kept(), [backup])
+        self.shell("mv a original; cp -r original a")
+        self.assertEqual(member.start().get("colour"), "blue")
+        self.assert_link()
+        self.assertEqual(self.kept(), [])
+
+    def test_an_earlier_backend_in_a_lower_layer_of_overlayfs_is_moved_aside(self):
+        if os.geteuid() != 0:
+            self.skipTest("needs root")
+        member, earlier, _ = self.two_moments()
+        self.write(DB, earlier)
+        self.shell("mv a lower; mkdir a top")
+        mount = """cd "$0"; mount -t tmpfs tmpfs top; mkdir top/upper top/work
+            mount -t overlay overlay a \\
+                -o lowerdir=lower,upperdir=top/upper,workdir=top/work,redirect_dir=off
+            cd "$OLDPWD"; exec "$@" """
+        member.start(through=["unshare", "--mount", "sh", "-ec", mount, self.directory])
+        self.assertEqual(member.get("colour"), "green")
+        # overlayfs may report two inode numbers for one file, so look at the upper layer.
+        upper = Path(f"/proc/{member.process.pid}/root{self.path('top/upper/member')}")
+        self.assertTrue((upper / "snap/db").samefile(upper / "table.db"))
+        self.assertEqual((upper / "kept-etcd-1/snap/db").read_bytes(), earlier)
+
+    def test_a_kept_backend_keeps_the_pages_of_its_own_write_ahead_file(self):
+        member, earlier, _ = self.two_moments()
+        self.write(DB, earlier)
+        self.shell(f"sqlite3 {DB} '.dbconfig no_ckpt_on_close on' 'CREATE TABLE extra(x)' >said")
+        pages = self.read(DB + "-wal")
+        member.start()
+        self.assert_link()
+        self.assertEqual(self.kept(), [earlier])
+        self.assertEqual(self.read("a/member/kept-etcd-1/snap/db-wal"), pages)
 
     def test_a_short_wal_does_not_hide_a_backup_in_the_place_of_its_backend(self):
         member = self.stopped().start()

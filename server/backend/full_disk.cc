@@ -4,7 +4,9 @@
 #include <cerrno>
 #include <fcntl.h>
 #include <limits>
+#include <linux/magic.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -33,6 +35,11 @@ std::size_t committed_bytes(Database& database, std::size_t page_bytes) {
   return frames == 0 ? 0 : write_ahead_offset(frames, page_bytes);
 }
 
+bool is_on_btrfs(const KeptFile& file) {
+  struct ::statfs disk {};
+  return ::fstatfs(file.descriptor(), &disk) == 0 && disk.f_type == BTRFS_SUPER_MAGIC;
+}
+
 }  // namespace
 
 std::uint64_t writable_bytes(const KeptFile& file) {
@@ -59,6 +66,7 @@ bool meets_hidden_limit(const KeptFile& file, std::uint64_t bytes) {
   const off_t growth = static_cast<off_t>(bytes) - status.st_size;
   // The last space of a disk that is visibly low is left to the write-ahead file.
   if (growth <= 0 || static_cast<std::uint64_t>(growth) > writable_bytes(file) / 4) return false;
+  if (is_on_btrfs(file)) return false;
   return ::fallocate(file.descriptor(), FALLOC_FL_KEEP_SIZE, status.st_size, growth) != 0 &&
          errno == EDQUOT;
 }

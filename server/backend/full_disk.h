@@ -14,7 +14,8 @@ namespace quorate::backend {
 // False if the disk lacks the space to extend the file to this size.
 [[nodiscard]] bool can_grow_to(const KeptFile& file, std::uint64_t bytes);
 // Allocates the space for this size, without extending the file. True if a user's disk quota
-// refuses that, which the free space does not show.
+// refuses that, which the free space does not show. Does nothing on btrfs, which does not compress
+// writes into allocated space.
 [[nodiscard]] bool meets_hidden_limit(const KeptFile& file, std::uint64_t bytes);
 
 // The size of the write-ahead file, including the part that holds no commits.

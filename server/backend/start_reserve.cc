@@ -33,7 +33,10 @@ bool is_exhausted_beside(const std::filesystem::path& backend) {
 // `spare_bytes` beyond its size. Returns an error number, or 0.
 int allocate_reserve(const Descriptor& file, off_t spare_bytes) {
   if (!file.is_open()) return errno;
-  if (const int error = ::posix_fallocate(file.get(), 0, kBytes + spare_bytes)) return error;
+  const off_t bytes = kBytes + spare_bytes;
+  int error = ::fallocate(file.get(), 0, 0, bytes) == 0 ? 0 : errno;
+  if (error == EOPNOTSUPP) error = ::posix_fallocate(file.get(), 0, bytes);
+  if (error != 0) return error;
   return ::ftruncate(file.get(), kBytes) == 0 ? 0 : errno;
 }
 
@@ -72,18 +75,23 @@ bool StartReserve::is_whole(const std::filesystem::path& backend) {
   return reserved_bytes(backend) == kBytes;
 }
 
-// Puts resume with the file, so there must be spare bytes for their backlog too.
-bool StartReserve::keep(const std::filesystem::path& backend) {
+int StartReserve::make_whole(const std::filesystem::path& backend, Margin margin) {
   const off_t bytes = reserved_bytes(backend);
-  if (bytes == kBytes) return true;
+  if (bytes == kBytes) return 0;
   const auto disk = disk_space(backend.parent_path());
-  if (!disk) return true;
-  if (is_exhausted_beside(backend)) return false;
+  if (!disk) return 0;
+  if (is_exhausted_beside(backend)) return ENOSPC;
   const Descriptor file = Descriptor::open(reserve_beside(backend), O_RDWR | O_CREAT);
   const auto spare_bytes = std::min<std::uint64_t>(disk->free_bytes / 4, kSpareBytes);
-  const int error = allocate_reserve(file, static_cast<off_t>(spare_bytes));
+  const int error = allocate_reserve(
+      file, margin == Margin::for_start ? kBytes : static_cast<off_t>(spare_bytes));
   // A failed allocation may keep a part of the space.
   if (error != 0 && ::ftruncate(file.get(), bytes) != 0) release(backend);
+  return error;
+}
+
+bool StartReserve::keep(const std::filesystem::path& backend) {
+  const int error = make_whole(backend, Margin::for_backlog);
   return error != ENOSPC && error != EDQUOT;
 }
 

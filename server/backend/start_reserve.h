@@ -11,11 +11,15 @@ namespace quorate::backend {
 // disk leaves the three files, and later starts need no space (common/fs/lasting_file.h).
 //
 // Under a user's disk quota, this file is also the only space for deletes. So the server refuses
-// puts while it is not whole.
+// puts once make_whole() has failed with EDQUOT, until the file is whole again.
 class StartReserve {
  public:
   // keep() has seen this much free space, unless the disk reports little.
   static constexpr std::uint64_t kSpareBytes = std::uint64_t{16} << 20;
+
+  // A start creates the file with the margin that the constructor demands of an existing one. Later
+  // the file is missing because it was freed. Puts resume with it, so their backlog must fit too.
+  enum class Margin : std::uint8_t { for_start, for_backlog };
 
   // Frees the file if the disk is full. Requires: the backend is not open yet.
   explicit StartReserve(const std::filesystem::path& backend);
@@ -32,7 +36,9 @@ class StartReserve {
   // other half stays for the WAL, which must take the deletes. False if the disk is visibly full.
   [[nodiscard]] bool release_half();
 
-  // Makes the file whole once there is space to spare. False if there is no space for that.
+  // Makes the file whole if the margin remains beside it. Returns an error number, or 0.
+  [[nodiscard]] static int make_whole(const std::filesystem::path& backend, Margin margin);
+  // The same with the margin for a backlog. False if there is no space for that.
   static bool keep(const std::filesystem::path& backend);
   [[nodiscard]] static bool is_whole(const std::filesystem::path& backend);
 

@@ -1,6 +1,7 @@
 #include "server/wiring/tasks/disk_monitor.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <limits>
 #include <optional>
@@ -32,6 +33,11 @@ std::uint64_t bytes_for_puts(const DiskSpace& disk, std::uint64_t returning_byte
   return std::min(vacuumed.bytes(), now.bytes());
 }
 
+bool quota_refuses_reserve(const std::filesystem::path& file,
+                           backend::StartReserve::Margin margin) {
+  return backend::StartReserve::make_whole(file, margin) == EDQUOT;
+}
+
 bool is_on_same_disk(const std::filesystem::path& one, const std::filesystem::path& other) {
   struct ::stat first {};
   struct ::stat second {};
@@ -50,7 +56,7 @@ struct DiskMonitor::Space {
   std::int64_t file_system_bytes = 0;                             // of that disk
   std::int64_t backend_capacity = replica::LimitUse::kUnlimited;  // with the reserve
   std::optional<std::int64_t> backend_bytes;                      // see Quota::set_disk_space()
-  bool is_limit_hidden = false;  // writes have failed although the disk reports free space
+  bool is_over_quota = false;  // EDQUOT, although the disk reports free space
 };
 
 DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
@@ -79,17 +85,22 @@ DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
     space.file_system_bytes = static_cast<std::int64_t>(
         std::min<std::uint64_t>(disk->total_bytes, replica::LimitUse::kUnlimited));
   }
-  // Somebody may have deleted the file, on a disk that has space.
-  if (had_reserve_) backend::StartReserve::keep(place.backend);
-  const bool has_reserve = had_reserve_ = backend::StartReserve::is_whole(place.backend);
-  expects_reserve_ = expects_reserve_ || has_reserve;
-  if (wal_.is_out_of_space() || (expects_reserve_ && !has_reserve)) {
-    space.is_limit_hidden = space.for_puts >= kDiskSpaceMin;
+  // After EDQUOT, only the backend's writer tries again. An attempt from here could take the last
+  // space for a moment, just when the writer needs it.
+  if (is_over_quota_) {
+    is_over_quota_ = !backend::StartReserve::is_whole(place.backend);
+  } else {
+    is_over_quota_ =
+        quota_refuses_reserve(place.backend, backend::StartReserve::Margin::for_backlog);
+  }
+  if (wal_.is_out_of_space() || is_over_quota_) {
+    const bool is_limit_hidden = space.for_puts >= kDiskSpaceMin;
     space.for_wal = space.for_puts = 0;
-    if (!space.is_limit_hidden) return space;
+    if (!is_limit_hidden) return space;
     cautious_until_ = runtime_.clock.now() + kCautionTime;
     space.backend_bytes.reset();
-    if (has_reserve) return space;  // the WAL's own disk is full
+    if (!is_over_quota_) return space;  // only the WAL lacks space
+    space.is_over_quota = true;
     // The backend cannot grow, so its history must yield as on any full disk.
     space.backend_bytes = static_cast<std::int64_t>(returning_bytes);
     space.backend_capacity = space.backend_limit = size.used_bytes + *space.backend_bytes;
@@ -102,7 +113,8 @@ DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
 DiskMonitor::DiskMonitor(Runtime& runtime, WalPort& wal, replica::Replica& replica,
                          LeaderStepDown& step_down)
     : runtime_{runtime}, wal_{wal}, replica_{replica}, step_down_{step_down} {
-  expects_reserve_ = !backend::StartReserve::keep(data_layout(runtime_.config.member).backend);
+  is_over_quota_ = quota_refuses_reserve(data_layout(runtime_.config.member).backend,
+                                         backend::StartReserve::Margin::for_start);
   const Space space = measure(replica_.backend_size());
   wal_.set_free_bytes(space.for_wal);
   replica_.quota().set_disk_space(space.for_puts);
@@ -168,7 +180,7 @@ void DiskMonitor::measured(const Space& space) {
   if (is_full == std::exchange(is_full_, is_full)) return;
   const config::MemberConfig& member = runtime_.config.member;
   if (is_full) {
-    runtime_.log.error(space.is_limit_hidden
+    runtime_.log.error(space.is_over_quota
                            ? "the disk reports free space, but the user's disk quota seems to be "
                              "used up: puts are rejected until space is freed"
                            : "the disk of the data directory is nearly full: puts are rejected "

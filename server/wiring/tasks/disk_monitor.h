@@ -38,9 +38,8 @@ class DiskMonitor {
   LeaderStepDown& step_down_;
   std::int64_t last_backend_limit_ = replica::LimitUse::kUnlimited;
   std::int64_t last_copy_bytes_ = 0;  // belongs to measure()
-  bool expects_reserve_ = false;      // likewise; some file systems cannot have one
+  bool is_over_quota_ = false;        // likewise; from EDQUOT until member/reserve is whole
   Clock::Steady cautious_until_;      // likewise
-  bool had_reserve_ = false;          // likewise
   bool is_full_ = false;
   bool is_measuring_ = false;
   bool is_tick_due_ = false;

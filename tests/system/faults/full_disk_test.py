@@ -5,6 +5,7 @@ import itertools
 import json
 import os
 import shutil
+import subprocess
 import time
 from pathlib import Path
 from signal import SIGKILL, SIGTERM
@@ -219,6 +220,15 @@ class UserQuota(SmallDiskCase):
                               "--auto-compaction-mode=size")
         check_that_deleting_brings_puts_back(self, member)
 
+    def test_a_small_quota_refuses_puts_only_after_the_reserve_was_freed(self):
+        member = self.started(16)
+        self.assertNotIn("disk quota", member.log())
+        os.remove(os.path.join(member.directory, "member", "reserve"))
+        member.await_line("disk quota seems to be used up")
+        self.assertRaisesRegex(Wrong, "no space on the disk", member.put, "k1", "v")
+        member.stop()
+        self.assertTrue(takes_puts(member.start()))
+
     def test_the_server_outlasts_a_used_up_quota_and_restarts(self):
         member = self.started(100, f"--wal-segment-bytes={4 * MEGABYTE}")
         member.put("k1", VALUE)
@@ -235,6 +245,54 @@ class UserQuota(SmallDiskCase):
         give_space_back(member)
         member.await_line("the backend is writable again")
         wait_for("puts are taken again", lambda: takes_puts(member))
+
+
+class NoUserQuota(SmallDiskCase):
+    def check_takes_puts_without_reserve(self, member):
+        """A smaller gauge shows that the server has measured the disk since the file was lost."""
+        take_space(member, leave=170 * MEGABYTE)
+        wait_for("the server has measured the disk",
+                 lambda: member.metric("quorate_disk_available_bytes") < 125 * MEGABYTE)
+        self.assertTrue(takes_puts(member))
+        self.assertFalse(os.path.exists(os.path.join(member.directory, "member", "reserve")))
+        self.assertNotIn("disk quota", member.log())
+
+    def test_a_directory_of_another_owner_is_no_quota(self):
+        if os.geteuid() != 0:
+            self.skipTest("needs root")
+        member, = form([self.on_disk("a", 200)])
+        member.start(through=["setpriv", "--bounding-set=-dac_override"]).put("k0", "v")
+        await_reserve(member)
+        folder = os.path.join(member.directory, "member")
+        os.chmod(folder, 0o755)
+        os.chown(folder, 65534, 65534)
+        os.remove(os.path.join(folder, "reserve"))
+        self.check_takes_puts_without_reserve(member)
+
+    def test_a_lack_of_inodes_is_no_quota(self):
+        member, = form([self.on_disk("a", 200)])
+        member.start().put("k0", "v")
+        await_reserve(member)
+        with paused(member.process):
+            os.remove(os.path.join(member.directory, "member", "reserve"))
+            Path(member.directory, "others").touch()
+            disk = os.statvfs(member.directory)
+            subprocess.run(["mount", "-o", f"remount,nr_inodes={disk.f_files - disk.f_ffree}",
+                            member.directory], check=True)
+        self.check_takes_puts_without_reserve(member)
+
+
+class Btrfs(SmallDiskCase):
+    file_system = "btrfs"
+
+    def test_the_backend_is_compressed(self):
+        member, = form([self.on_disk("a", 1000)])
+        subprocess.run(["mount", "-o", "remount,compress", member.directory], check=True)
+        member.start().put_many((f"k{number}", VALUE) for number in range(100))
+        member.stop()
+        extents = subprocess.check_output(["filefrag", "-sv", member.backend], text=True)
+        # A compressed extent holds at most 128 KiB, so this is more than half of the file.
+        self.assertGreater(extents.count("encoded"), 40, extents)
 
 
 class UnknownSize(SmallDiskCase):

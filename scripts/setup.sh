@@ -36,7 +36,7 @@ build_packages=("${tool_packages[@]}" "${library_packages[@]}")
 test_packages=(
   age curl git iproute2 openssl python3 python3-cryptography python3-etcd python3-etcd3
   python3-etcd3gw python3-hpack python3-jsonschema python3-protobuf python3-websocket python3-yaml
-  e2fsprogs jq logrotate sqlite3 strace systemd xfsprogs zstd
+  btrfs-progs e2fsprogs jq logrotate sqlite3 strace systemd xfsprogs zstd
 )
 
 has_apt() {

@@ -10,6 +10,7 @@ metrics_lib = static_library(
   'metrics.cc',
   'network_metrics.cc',
   'process_metrics.cc',
+  'recent_fsyncs.cc',
   'registry.cc',
   'server_metrics.cc',
   'storage_metrics.cc',

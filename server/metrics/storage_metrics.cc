@@ -16,6 +16,13 @@ Disk::Disk(Registry& r)
                          "Seconds to write one batch to the WAL, without its fsync.", kFromOneMs},
       wal_write_bytes{r, "etcd_disk_wal_write_bytes_total",
                       "Bytes appended to the WAL since the start."},
+      wal_recent_fsync{
+          r, "quorate_disk_wal_recent_fsync_seconds",
+          "Mean time of a WAL write and its fsync in the last minute. NaN if there was none.",
+          std::numeric_limits<double>::quiet_NaN()},
+      wal_is_slow{r, "quorate_disk_wal_is_slow",
+                  "1 if most of the last minute's WAL fsyncs, and at least two, took over 0.5 "
+                  "seconds; 0 otherwise."},
       backend_commit_duration{r, "etcd_disk_backend_commit_duration_seconds",
                               "Seconds to make one transaction of the backend durable. Long times "
                               "point to a slow disk.",

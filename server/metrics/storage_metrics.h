@@ -12,7 +12,9 @@ struct Disk {
   // ---- Updated for each write of the WAL.
   Histogram wal_fsync_duration;
   Histogram wal_write_duration;
-  Gauge wal_write_bytes;  // .._total
+  Gauge wal_write_bytes;   // .._total
+  Gauge wal_recent_fsync;  // quorate_disk_.._seconds; see RecentFsyncs
+  Gauge wal_is_slow;       // quorate_disk_..; 0 or 1
 
   // ---- Updated for the backend's work.
   Histogram backend_commit_duration;

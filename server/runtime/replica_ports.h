@@ -14,6 +14,7 @@
 
 #include "common/clock.h"
 #include "server/metrics/metrics.h"
+#include "server/metrics/recent_fsyncs.h"
 #include "server/net/loop/loop.h"
 #include "server/replica/base/ports.h"
 #include "server/wal/wal.h"
@@ -23,10 +24,11 @@ namespace quorate {
 class WalPort final : public replica::LogPort {
  public:
   // `is_only_member` is called for each batch.
-  WalPort(wal::Wal& wal, metrics::Disk& metrics, net::Loop& loop, const Clock& clock,
+  WalPort(wal::Wal& wal, metrics::Disk& metrics, net::Loop& loop, const Clock& clock, Log log,
           std::function<bool()> is_only_member)
       : wal_{wal},
         metrics_{metrics},
+        recent_fsyncs_{metrics, std::move(log)},
         loop_{loop},
         clock_{clock},
         is_only_member_{std::move(is_only_member)} {}
@@ -71,6 +73,7 @@ class WalPort final : public replica::LogPort {
     const std::uint64_t limit = std::bit_floor(std::max(bytes / 8, kSegmentBytesMin));
     if (limit != segment_bytes_max_) wal_.limit_segments(segment_bytes_max_ = limit);
   }
+  void tick() { recent_fsyncs_.tick(clock_.now()); }  // about once a second
   [[nodiscard]] bool is_out_of_space() const { return wal_.is_out_of_space(); }  // any thread
   // How long the disk has had pending writes without finishing one; 0 if none is pending.
   [[nodiscard]] std::chrono::nanoseconds waits() const {
@@ -98,10 +101,12 @@ class WalPort final : public replica::LogPort {
     metrics_.wal_write_duration.observe(stats.write_time);
     metrics_.wal_fsync_duration.observe(stats.sync_time);
     metrics_.wal_write_bytes.add(static_cast<double>(stats.bytes));
+    recent_fsyncs_.add(stats.write_time + stats.sync_time, progressed_);
   }
 
   wal::Wal& wal_;
   metrics::Disk& metrics_;
+  metrics::RecentFsyncs recent_fsyncs_;
   net::Loop& loop_;
   const Clock& clock_;
   std::function<bool()> is_only_member_;

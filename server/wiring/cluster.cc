@@ -32,8 +32,9 @@ Cluster::Cluster(Runtime& runtime, Storage& storage, const bootstrap::Start& sta
           runtime.log, runtime.metrics.network, [this] { removed(); },
           [this] { watch_.rejected(); }),
       loop_tasks_{runtime.loop, [this] { request_stop(); }},
-      wal_{*storage.data().wal, runtime.metrics.disk, runtime.loop, runtime.clock,
-           [this] { return replica_.state().members().size() == 1; }},
+      wal_{*storage.data().wal, runtime.metrics.disk,
+           runtime.loop,        runtime.clock,
+           runtime.log,         [this] { return replica_.state().members().size() == 1; }},
       backups_{std::make_unique<Backups>(runtime.config, storage.data(), peers_.transport(),
                                          runtime.metrics.backup, runtime.loop, runtime.clock,
                                          runtime.log)},
@@ -126,6 +127,7 @@ void Cluster::note_corruption() {
 }
 
 void Cluster::run_tasks() {
+  wal_.tick();
   backups_->tick(replica_);
   version_monitor_.tick();
   disk_monitor_.tick();

@@ -8,6 +8,7 @@ test(
     'family_test.cc',
     'grpc_metrics_test.cc',
     'process_metrics_test.cc',
+    'recent_fsyncs_test.cc',
     'registry_test.cc',
     'server_metrics_test.cc',
     'text_test.cc',

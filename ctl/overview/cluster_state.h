@@ -84,6 +84,8 @@ struct MemberState {
   bool has_moved_data = false;
   bool has_unused_password = false;       // ETCD_ROOT_PASSWORD is set, but authentication is off
   std::int64_t wal_wait_seconds = 0;      // how long its disk has finished no pending write
+  std::optional<double> fsync_seconds{};  // the mean of the last minute, if it had an fsync
+  bool has_slow_fsyncs = false;
   std::optional<bool> serves{};           // a linearizable read, if it has a leader and takes reads
   std::optional<LogPosition> position{};  // etcd and releases before 0.4 do not tell
   std::int64_t size = 0;

@@ -10,6 +10,7 @@
 
 #include "common/client/errors.h"
 #include "common/lag.h"
+#include "common/slow_fsync.h"
 #include "common/text/version_number.h"
 #include "ctl/overview/backup_findings.h"
 #include "ctl/overview/member_advice.h"
@@ -474,6 +475,13 @@ void Judge::check_disks() {
       report(!member.is_learner && 2 * stalled_voters >= voters_.size(),
              fmt::format("The WAL of {} has stalled for {} s.", name, member.wal_wait_seconds),
              "Check its disk, and whatever else uses that disk.");
+    } else if (member.has_slow_fsyncs) {
+      add(Health::warning, "disk",
+          fmt::format("The disk of {} is slow: most fsyncs of the last minute took over {} ms, and "
+                      "their mean is {}.",
+                      name, kFsyncTimeMax.count(), latency_text(member.fsync_seconds)),
+          "Each write waits for the disks of a majority. Check the volume's IOPS limit, and "
+          "whatever else uses that disk.");
     }
   }
 }

@@ -1,6 +1,7 @@
 #include "ctl/overview/gather.h"
 
 #include <algorithm>
+#include <cmath>
 #include <ctime>
 #include <list>
 #include <set>
@@ -157,6 +158,10 @@ void take_metrics(std::string_view page, MemberState& member) {
     member.is_disk_full = metric.value < kDiskSpaceMin;  // false for NaN: not measured yet
   }
   member.wal_wait_seconds = gauge(page, "quorate_disk_wal_wait_seconds").value_or(0);
+  for (const Metric& metric : metrics_named(page, "quorate_disk_wal_recent_fsync_seconds")) {
+    if (std::isfinite(metric.value)) member.fsync_seconds = metric.value;
+  }
+  member.has_slow_fsyncs = gauge(page, "quorate_disk_wal_is_slow") == 1;
   member.is_corrupt = gauge(page, "quorate_server_is_damaged") == 1;
   member.has_moved_data = gauge(page, "quorate_data_directory_moved") == 1;
   member.has_unused_password = gauge(page, "quorate_root_password_unused") == 1;

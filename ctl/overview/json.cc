@@ -61,6 +61,7 @@ json::Object member_json(const MemberState& member) {
       .add("version", member.version)
       .add("last_term", null_unless(member.position.has_value(), last.term))
       .add("last_index", null_unless(member.position.has_value(), last.index))
+      .add("fsync_seconds", member.fsync_seconds)
       .add("size_bytes", member.size)
       .add("size_in_use_bytes", member.size_in_use)
       .add("quota_bytes", null_unless(member.quota > 0, member.quota))

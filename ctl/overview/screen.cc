@@ -70,6 +70,12 @@ std::string padded(const std::string& text, std::size_t width) {
   return text + std::string(width - std::min(width, columns_of(text)), ' ');
 }
 
+std::string latency_text(std::optional<double> seconds) {
+  if (!seconds) return "-";
+  if (*seconds >= 0.9995) return fmt::format("{:.1f} s", *seconds);
+  return fmt::format("{:.{}f} ms", *seconds * 1000, *seconds < 0.001 ? 2 : *seconds < 0.01 ? 1 : 0);
+}
+
 std::string count_text(std::int64_t count) {
   return fmt::format("{}", fmt::group_digits(std::max<std::int64_t>(count, 0)));
 }

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,5 +39,6 @@ struct Style {
 [[nodiscard]] std::string counted(std::int64_t count, std::string_view noun);  // "1 key", "2 keys"
 [[nodiscard]] std::string bytes_text(std::int64_t bytes);                      // "25 kB"
 [[nodiscard]] std::string span_text(std::int64_t seconds);                     // "3 hours"
+[[nodiscard]] std::string latency_text(std::optional<double> seconds);         // "1.5 ms", "-"
 
 }  // namespace quorate::ctl::overview

@@ -20,7 +20,7 @@ Ink ink_of(Health health) {
   return health == Health::warning ? Ink::yellow : Ink::red;
 }
 
-using MemberRow = std::array<std::string, 6>;
+using MemberRow = std::array<std::string, 7>;
 
 MemberRow row_of(const MemberState& member) {
   std::string endpoint = member.endpoint;
@@ -32,28 +32,32 @@ MemberRow row_of(const MemberState& member) {
   return {
       cut(shown(member.name), kNameColumnsMax),   role_of(member),
       member.lag ? count_text(*member.lag) : "-", member.responds ? bytes_text(member.size) : "-",
-      member.responds ? cut(version, 16) : "-",   endpoint.empty() ? "-" : shown(endpoint)};
+      latency_text(member.fsync_seconds),         member.responds ? cut(version, 16) : "-",
+      endpoint.empty() ? "-" : shown(endpoint)};
 }
 
+// Only a terminal gets the column FSYNC, because scripts count the columns in a pipe.
 std::string members_table(const ClusterState& state, const Style& style) {
-  std::vector<MemberRow> rows{{"MEMBER", "ROLE", "LAG", "SIZE", "VERSION", "ENDPOINT"}};
+  std::vector<MemberRow> rows{{"MEMBER", "ROLE", "LAG", "SIZE", "FSYNC", "VERSION", "ENDPOINT"}};
   for (const MemberState& member : state.members) rows.push_back(row_of(member));
-  std::array<std::size_t, 5> widths{};
+  std::array<std::size_t, 6> widths{};
   std::size_t used = 2;
   for (std::size_t x = 0; x < widths.size(); ++x) {
     for (const MemberRow& row : rows) widths[x] = std::max(widths[x], columns_of(row[x]));
     used += widths[x] + 2;
   }
+  if (!style.is_terminal) used -= widths[4] + 2;
   std::string out;
   for (const MemberRow& row : rows) {
     const bool is_head = &row == &rows.front();
     const bool is_usual =
         is_head || row[1] == "follower" || row[1] == "learner" || row[1] == "read replica";
     const Ink ink = is_usual ? Ink::plain : row[1] == "leader" ? Ink::bold : Ink::red;
+    const std::string fsync = style.is_terminal ? fmt::format("{:>{}}  ", row[4], widths[4]) : "";
     const std::string line = fmt::format(
-        "  {}  {}  {:>{}}  {:>{}}  {}  {}", padded(row[0], widths[0]),
-        style.paint(ink, padded(row[1], widths[1])), row[2], widths[2], row[3], widths[3],
-        padded(row[4], widths[4]), cut(row[5], kColumns - std::min(used, kColumns)));
+        "  {}  {}  {:>{}}  {:>{}}  {}{}  {}", padded(row[0], widths[0]),
+        style.paint(ink, padded(row[1], widths[1])), row[2], widths[2], row[3], widths[3], fsync,
+        padded(row[5], widths[5]), cut(row[6], kColumns - std::min(used, kColumns)));
     out += style.paint(is_head ? Ink::dim : Ink::plain, line) + '\n';
   }
   return out;

@@ -19,12 +19,6 @@ std::string rate_text(double rate) {
   return rate < 9.95 ? fmt::format("{:.1f}", rate) : count_text(std::llround(std::min(rate, 1e15)));
 }
 
-std::string latency_text(std::optional<double> seconds) {
-  if (!seconds) return "-";
-  if (*seconds >= 0.9995) return fmt::format("{:.1f} s", *seconds);
-  return fmt::format("{:.{}f} ms", *seconds * 1000, *seconds < 0.001 ? 2 : *seconds < 0.01 ? 1 : 0);
-}
-
 std::string name_cell(const std::string& name) {
   return "  " + padded(cut(shown(name), kTopNameColumns), kTopNameColumns);
 }

@@ -70,6 +70,7 @@ common_lib = static_library(
   'fs/text_file.cc',
   'sys/bus_guard.cc',
   'sys/resources.cc',
+  'sys/thread_call.cc',
   include_directories : root_inc,
   dependencies : [boost_dep, fmt_dep, json_dep, precompiled_dep, resolv_dep, threads_dep],
 )

@@ -67,6 +67,7 @@ quorate = executable(
   'wiring/tasks/sampler.cc',
   'wiring/tasks/size_compactor.cc',
   'wiring/tasks/uploader.cc',
+  'wiring/watchdog.cc',
   coverage_sources,
   include_directories : root_inc,
   cpp_args : warm_args,

@@ -6,6 +6,8 @@
 #include <thread>
 #include <vector>
 
+#include "common/sys/pulse.h"
+
 namespace quorate {
 
 struct WorkerThread::State {
@@ -17,9 +19,14 @@ struct WorkerThread::State {
 
   void run() {
     std::vector<Callback<void()>> batch;
+    Pulse& pulse = Pulse::of_this_thread();
     while (take(batch)) {
-      for (auto& work : batch) work();
+      for (auto& work : batch) {
+        pulse.beat();
+        work();
+      }
       batch.clear();
+      pulse.rest();
     }
   }
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/ensure.h"
 #include "common/fs/durable.h"
 #include "common/sys/thread_priority.h"
 #include "common/sys/worker_thread.h"
@@ -79,8 +80,9 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
   std::atomic<bool> is_out_of_space{false};  // the disk is full; the next tick retries
   std::atomic<std::uint64_t> disk_bytes{0};
   std::atomic<std::uint64_t> appends_done{0};
-  std::uint64_t appends_asked = 0;        // main thread only
-  EntryReader reader{disk, options.dir};  // the reading thread's
+  std::uint64_t appends_asked = 0;         // main thread only
+  EntryReader reader{disk, options.dir};   // the reading thread's
+  std::shared_future<const Pulse*> pulse;  // of own_thread
   // Last: their destructors stop the threads before the other members are destroyed.
   std::unique_ptr<WorkerThread> reading_thread;  // begins with the first fetch
   std::unique_ptr<WorkerThread> own_thread;
@@ -93,6 +95,9 @@ struct Wal::State : std::enable_shared_from_this<Wal::State> {
     if (around.worker != nullptr) return;
     own_thread = std::make_unique<WorkerThread>("wal");
     own_thread->post(make_this_thread_interactive);  // clients wait for it
+    std::packaged_task<const Pulse*()> find_pulse{[] { return &Pulse::of_this_thread(); }};
+    pulse = find_pulse.get_future();
+    own_thread->post(std::move(find_pulse));
     around.worker = own_thread.get();
   }
 
@@ -458,6 +463,11 @@ std::uint64_t Wal::disk_bytes() const {
 
 bool Wal::is_out_of_space() const {
   return state_->is_out_of_space;
+}
+
+const Pulse& Wal::pulse() const {
+  ENSURE(state_->pulse.valid());
+  return *state_->pulse.get();
 }
 
 void Wal::dump(std::ostream& out) const {

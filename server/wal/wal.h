@@ -28,6 +28,7 @@
 #include "common/log/log.h"
 #include "common/result.h"
 #include "common/stop_process.h"
+#include "common/sys/pulse.h"
 #include "common/thread_checker.h"
 #include "server/raft/node.h"
 #include "server/wal/contents.h"
@@ -139,6 +140,9 @@ class Wal {
 
   // True while writes wait for disk space. Thread: any thread.
   [[nodiscard]] bool is_out_of_space() const;
+
+  // Of the wal thread. It lives as long as the WAL. Requires: the WAL has its own thread.
+  [[nodiscard]] const Pulse& pulse() const;
 
   void dump(std::ostream& out) const;
 

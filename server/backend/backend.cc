@@ -62,6 +62,7 @@ struct Backend::State {
     for (std::size_t i = 0; i < std::max<std::size_t>(options.readers, 1); ++i) {
       readers.push_back(std::make_unique<Reader>(options.path, i));
     }
+    writer.run([this](BackendWriter&) { writer_pulse = &Pulse::of_this_thread(); });
   }
 
   ~State() {
@@ -155,6 +156,7 @@ struct Backend::State {
   MappedRows mapped;
   Residency residency;  // the main thread's
   WriterThread writer;
+  const Pulse* writer_pulse = nullptr;
   std::vector<std::unique_ptr<Reader>> readers;  // their connections close before the writer's
   Disposer disposer;                   // snapshots close their connections before the writer's, too
   Verifier verifier;                   // likewise
@@ -339,6 +341,10 @@ void Backend::on_snapshot(std::function<void(std::chrono::nanoseconds)> callback
 
 void Backend::on_defragmented(std::function<void(std::chrono::nanoseconds)> callback) {
   state_->writer.on_defragmented(std::move(callback));
+}
+
+const Pulse& Backend::writer_pulse() const {
+  return *state_->writer_pulse;
 }
 
 void Backend::tick() {

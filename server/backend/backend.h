@@ -10,6 +10,7 @@
 
 #include "common/executor.h"
 #include "common/log/log.h"
+#include "common/sys/pulse.h"
 #include "server/backend_port/backend_port.h"
 #include "server/backend_port/maintenance_port.h"
 #include "server/v2store/store.h"
@@ -106,6 +107,8 @@ class Backend final : public replica::BackendPort, public replica::MaintenancePo
   // Call about once a second. The backend makes older writes durable, returns free pages to the
   // file system, and checks some rows.
   void tick();
+  // Of the thread that writes. It lives as long as the backend.
+  [[nodiscard]] const Pulse& writer_pulse() const;
 
  private:
   struct State;

@@ -64,6 +64,7 @@
 #include "common/fs/held_directory.h"
 #include "common/overload.h"
 #include "common/stop_process.h"
+#include "common/sys/pulse.h"
 #include "server/backend/full_disk.h"
 #include "server/backend/lock_holders.h"
 
@@ -312,6 +313,7 @@ void WriterThread::tick() {
 template <class Work>
 bool WriterThread::retry(Work&& work) {
   using Cause = SqliteError::Cause;
+  Pulse::of_this_thread().beat();  // a long series of commits is not a stall
   bool was_corrupt = false;
   int io_errors = 0;
   for (int failures = 0; !is_halted_; ++failures) {

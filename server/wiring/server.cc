@@ -12,6 +12,7 @@
 
 #include "common/stop_process.h"
 #include "common/sys/event_loop.h"
+#include "common/sys/pulse.h"
 #include "common/text/hex.h"
 #include "common/version.h"
 #include "server/bootstrap/repair/repair.h"
@@ -30,6 +31,7 @@
 #include "server/wiring/storage.h"
 #include "server/wiring/tasks/credential_monitor.h"
 #include "server/wiring/tasks/root_setup.h"
+#include "server/wiring/watchdog.h"
 
 namespace quorate {
 namespace {
@@ -69,6 +71,7 @@ struct Server::Parts {
   ~Parts();
 
   void start();
+  void run_loop();
   void serve_clients();
   void extend_start_while_busy();
   void take_notice(int signal);
@@ -174,6 +177,17 @@ void Server::Parts::start() {
   });
   beginning.give_up_ports();
   frontend.open();  // probes get a response before there is a quorum
+}
+
+void Server::Parts::run_loop() {
+  Pulse& pulse = Pulse::of_this_thread();
+  pulse.beat();
+  runtime.loop.every(std::chrono::seconds{1}, [&pulse](std::uint64_t) { pulse.beat(); });
+  const Watchdog watchdog{{{"the main thread", pulse},
+                           {"the WAL's thread", storage.data().wal->pulse()},
+                           {"the backend's thread", storage.backend().writer_pulse()}},
+                          runtime.log};
+  runtime.loop.run();
 }
 
 void Server::Parts::serve_clients() {
@@ -291,7 +305,7 @@ Server::~Server() = default;
 
 int Server::run() {
   parts_->start();
-  parts_->runtime.loop.run();
+  parts_->run_loop();
   const auto& corruption = parts_->corruption.found();
   const bool is_fatal =
       corruption && corruption->effect() == datadir::CorruptionError::Effect::fatal;

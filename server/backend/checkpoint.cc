@@ -1,5 +1,6 @@
 #include "server/backend/checkpoint.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <exception>
@@ -74,6 +75,9 @@ int SyncHook::write(sqlite3_file* file, const void* bytes, int size, sqlite3_int
 // A slice without dirty pages takes a microsecond or two. A slower slice was written to the disk,
 // and is followed by a pause.
 constexpr std::chrono::microseconds kWritten{50};
+// A slice may also take long because the disk has stalled, or the process was suspended. No batch
+// is committed during the pause, so an equal pause would double the stall.
+constexpr std::chrono::nanoseconds kSlicePauseMax = std::chrono::milliseconds{20};
 
 constexpr std::chrono::microseconds kTimePerHeldPage{50};
 
@@ -90,7 +94,7 @@ void write_back(int file, const Slices& slices, Clock::time_point deadline) {
         SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER);
     if (done != 0) break;
     const auto took = Clock::now() - begun;
-    if (took > kWritten) std::this_thread::sleep_for(took);
+    if (took > kWritten) std::this_thread::sleep_for(std::min(took, kSlicePauseMax));
   }
 }
 

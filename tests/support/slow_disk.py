@@ -8,9 +8,13 @@ import subprocess
 from support.waiting import wait_for
 
 
+def _delaying(calls, delay):
+    return ["-qq", "-e", f"trace={calls}", "-e", "signal=none",
+            "-e", f"inject={calls}:delay_enter={delay}"]
+
+
 def strace(delay):
-    return ["strace", "-f", "-qq", "-e", "trace=fsync,fdatasync", "-e", "signal=none",
-            "-e", f"inject=fsync,fdatasync:delay_enter={delay}"]
+    return ["strace", "-f", *_delaying("fsync,fdatasync", delay)]
 
 
 def is_strace_allowed():
@@ -20,12 +24,25 @@ def is_strace_allowed():
     return probe.returncode == 0
 
 
+def _is_traced(thread):
+    with open(f"/proc/{thread}/status", encoding="ascii") as status:
+        return "TracerPid:\t0\n" not in status.read()
+
+
 def is_held(process):
-    for thread in os.listdir(f"/proc/{process}/task"):
-        with open(f"/proc/{process}/task/{thread}/status", encoding="ascii") as status:
-            if "TracerPid:\t0\n" in status:
-                return False
-    return True
+    return all(map(_is_traced, os.listdir(f"/proc/{process}/task")))
+
+
+@contextlib.contextmanager
+def delayed_calls(thread, calls, delay):
+    """Only this thread is delayed. The main thread has the id of its process."""
+    with subprocess.Popen(["strace", "-o", os.devnull, *_delaying(calls, delay), "-p",
+                           str(thread)]) as tracer:
+        try:
+            wait_for("strace holds the thread", lambda: _is_traced(thread))
+            yield
+        finally:
+            tracer.terminate()
 
 
 @contextlib.contextmanager

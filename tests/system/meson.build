@@ -140,6 +140,7 @@ process_tests = {
   'faults/own_disk' : {'timeout' : 300},
   'faults/read_error' : {'args' : with_ctl, 'timeout' : 180},
   'faults/silent_network' : {'args' : with_ctl, 'timeout' : 180},
+  'faults/slow_disk' : {'args' : with_ctl, 'timeout' : 180},
   'faults/stalled_disk' : {'args' : with_ctl},
   'faults/v2_faults' : {'args' : with_ctl, 'timeout' : 180},
   'faults/wrong_files' : {'timeout' : 300},

@@ -35,7 +35,8 @@ struct Config {
   std::size_t cache_bytes_max = 16 << 20;
   std::size_t event_bytes_max = 16 << 20;            // the newest events, for watches
   std::int64_t quota_bytes = std::int64_t{2} << 30;  // negative: none
-  bool compacts_by_size = false;                     // so a write beyond the quota waits
+  bool compacts_by_size = false;                     // read it through Quota::compacts_by_size()
+  bool is_compaction_default = false;                // the operator has not chosen the mode
   std::int64_t lease_ttl_min = 2;                    // in seconds; see lease::shortest_ttl()
   std::chrono::milliseconds election_timeout{1000};  // Raft's
   std::chrono::seconds lease_checkpoint_interval{300};

@@ -33,7 +33,7 @@ void Quota::set_disk_space(std::uint64_t bytes, std::optional<std::int64_t> back
       wants_disk_measured_ = true;
       return false;
     }
-    if (!core_.config.compacts_by_size || !backend_bytes) return true;
+    if (!compacts_by_size() || !backend_bytes) return true;
     const std::int64_t used = flusher_.size().used_bytes;
     const StoreUse now{.disk = {used + *backend_bytes, used, disk_bytes_for(each.cost)},
                        .file_system_bytes = file_system_bytes_};
@@ -114,11 +114,10 @@ Result<Quota::Admitted> Quota::admit(const v2store::Command& request) {
   const auto grows = [&] { return !fits_in_place(request, core_.state.v2_store().tree()); };
   if (!leaves_disk_to_v3(cost) && grows()) return no_disk_space();
   const std::int64_t nodes = flusher_.v2_node_bytes();
-  const std::int64_t bytes =
-      core_.config.compacts_by_size ? std::max(v3_bytes(), nodes) : charged_bytes();
+  const std::int64_t bytes = compacts_by_size() ? std::max(v3_bytes(), nodes) : charged_bytes();
   const bool fits_quota = is_below_quota(bytes, cost);
   if ((fits_quota && take_disk_space(cost)) || !grows()) return Admitted::at_once;
-  const bool may_wait = core_.config.compacts_by_size && is_below_quota(nodes, cost) &&
+  const bool may_wait = compacts_by_size() && is_below_quota(nodes, cost) &&
                         !exceeds_disk(static_cast<std::int64_t>(cost));
   if (may_wait && must_wait(cost)) return Admitted::after_waiting;
   return disk_space_ / kCopiesOnDisk < cost ? no_disk_space() : no_space();
@@ -145,6 +144,22 @@ bool Quota::has_alarm() const {
 bool Quota::is_learner() const {
   const membership::Member* const self = core_.state.members().find(core_.config.id);
   return self != nullptr && self->is_learner;
+}
+
+// A store that is a quarter over this member's quota has grown under a larger one.
+bool Quota::is_far_over_quota() const {
+  return !is_below_quota(v3_bytes() / 5 * 4, 0);
+}
+
+// Nobody has agreed to lose history for a learner's limits, for a forgotten --quota-backend-bytes,
+// or during a migration that may be rolled back. An etcd publishes no command level.
+bool Quota::compacts_by_size() const {
+  if (!core_.config.compacts_by_size) return false;
+  if (!core_.config.is_compaction_default) return true;
+  const membership::Members& members = core_.state.members();
+  const membership::Member* const self = members.find(core_.config.id);
+  return self != nullptr && !self->is_learner && members.without_level().empty() &&
+         !is_far_over_quota();
 }
 
 void Quota::tick() {
@@ -196,13 +211,13 @@ void Quota::refuse(Request refused, CommandDone done) {
 // over its quota has a smaller one than the leader, so it refuses the write instead.
 bool Quota::must_wait(std::uint64_t cost) const {
   if (cost == 0) return false;
-  const bool awaits_compaction = core_.config.compacts_by_size && !has_space_for(cost);
-  if (awaits_compaction && is_learner() && !is_below_quota(v3_bytes() / 5 * 4, 0)) return false;
+  const bool awaits_compaction = !has_space_for(cost) && compacts_by_size();
+  if (awaits_compaction && is_learner() && is_far_over_quota()) return false;
   return (is_awaited() || awaits_compaction || disk_space_ / kCopiesOnDisk < cost) && !has_alarm();
 }
 
 bool Quota::is_pressing() const {
-  if (!core_.config.compacts_by_size || !flusher_.is_compacting()) return false;
+  if (!flusher_.is_compacting() || !compacts_by_size()) return false;
   const StoreUse now = use();
   return std::ranges::any_of(kAllLimits, [&](Limit limit) { return now.is_pressing(limit); });
 }
@@ -218,7 +233,7 @@ std::vector<OwnProposal> Quota::release(Deadline now) {
   while (is_awaited()) {
     Waiting& first = waiting_.front();
     const auto cost = static_cast<std::uint64_t>(first.cost);
-    if (!core_.config.compacts_by_size && !exceeds_disk(first.cost) && !has_space_for(cost)) {
+    if (!compacts_by_size() && !exceeds_disk(first.cost) && !has_space_for(cost)) {
       refuse_waiting(first.cost);
       break;
     }

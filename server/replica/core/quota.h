@@ -1,7 +1,7 @@
 // Refuses requests that would exceed the quota, or fill a disk that is nearly full.
 //
 // A v3 write that the disk's last measurement has no space for waits here. Only a measurement that
-// began after its arrival refuses it. With Config::compacts_by_size, a write beyond the quota or
+// began after its arrival refuses it. With compacts_by_size(), a write beyond the quota or
 // the disk also waits until a compaction has freed space, or it is known that none can.
 #pragma once
 
@@ -38,6 +38,9 @@ class Quota {
   [[nodiscard]] bool is_held_back(const Request& request) const;
   // A learner warns while its data exceeds its quota, even if it has no clients.
   void tick();
+  // True if this member compacts by size now. A compaction applies to the whole cluster, so the
+  // default has exceptions that an explicit --auto-compaction-mode=size lacks.
+  [[nodiscard]] bool compacts_by_size() const;
 
   // ---- Writes that wait, in the order of their arrival
 
@@ -98,6 +101,7 @@ class Quota {
   [[nodiscard]] std::int64_t charged_bytes() const;
   [[nodiscard]] std::int64_t v3_bytes() const;
   [[nodiscard]] bool is_below_quota(std::int64_t bytes, std::uint64_t cost) const;
+  [[nodiscard]] bool is_far_over_quota() const;
   [[nodiscard]] bool has_alarm() const;
   [[nodiscard]] bool is_learner() const;
   void warn_as_learner();

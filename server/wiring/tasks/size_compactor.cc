@@ -23,7 +23,7 @@ SizeCompactor::SizeCompactor(Runtime& runtime, replica::Replica& replica)
       backend_path_{data_layout(runtime.config.member).backend.string()} {}
 
 void SizeCompactor::end_turn() {
-  if (!replica_.config().compacts_by_size || is_busy_) return;
+  if (is_busy_ || !replica_.quota().compacts_by_size()) return;
   replica::StoreUse use = replica_.quota().use();
   const bool is_leader = replica_.node().role() == raft::Role::leader;
   if (!is_leader && use.quota.wanted_bytes == 0) use.quota = {};
@@ -63,7 +63,8 @@ void SizeCompactor::measure(const replica::StoreUse& use) {
 bool SizeCompactor::goes_on() {
   const Measurement& measurement = measurement_.value();
   const bool is_outdated = measurement.pin.is_void() || replica_.is_installing_snapshot() ||
-                           measurement.compacted != replica_.store().compacted();
+                           measurement.compacted != replica_.store().compacted() ||
+                           !replica_.quota().compacts_by_size();
   if (!is_outdated) return true;
   measured_ = {};
   ended(false);

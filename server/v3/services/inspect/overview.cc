@@ -41,9 +41,9 @@ quoratepb::OverviewResponse overview_of(const Services& services, const Inspecti
   response.set_db_size(replica.backend_size().allocated_bytes);
   response.set_db_size_in_use(replica.backend_size().used_bytes);
   response.set_quota(replica.config().quota_bytes);
-  response.set_compacts_by_size(replica.config().compacts_by_size);
+  response.set_compacts_by_size(services.replica.quota().compacts_by_size());
   response.set_full_of_live_data(services.replica.quota().is_mostly_live());
-  if (replica.config().compacts_by_size) {
+  if (response.compacts_by_size()) {
     response.set_history_limit(limit_name(services.replica.quota().use().tightest()));
   }
   response.set_db_gap_bytes(replica.backend_size().gap_bytes);

@@ -30,14 +30,15 @@ struct StorageConfig {
 enum class CompactionMode : std::uint8_t { off, periodic, revision };
 
 struct CompactionConfig {
-  std::string mode_name = "periodic";          // --auto-compaction-mode
-  std::string retention = "0";                 // --auto-compaction-retention
+  std::string mode_name;                       // --auto-compaction-mode; never empty after load()
+  std::string retention;                       // --auto-compaction-retention; empty means 0
   std::int64_t batch_limit = 0;                // revisions at once; load() turns 0 into 1000
   std::chrono::nanoseconds sleep_interval{0};  // between batches; load() turns 0 into 10 ms
 
   // load() derives these from mode_name and retention. The mode is off if the retention is 0.
   // With a retention, `size` is periodic too.
   bool is_by_size = false;
+  bool is_default = false;  // neither flag was given
   CompactionMode mode = CompactionMode::off;
   std::chrono::nanoseconds period{0};  // periodic: history kept
   std::int64_t revisions = 0;          // revision: revisions kept

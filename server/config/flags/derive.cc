@@ -103,6 +103,17 @@ void fill_numbers(Config& c) {
   default_if_zero(c.tls_policy.self_signed_cert_validity_years, std::uint64_t{1});
 }
 
+// A small quota is meant to be reached: etcd's tests and its manual overwrite one key until
+// NOSPACE.
+void choose_compaction_mode(Config& c, const FlagSet& flags) {
+  constexpr std::int64_t kSmallQuotaBytes = 64 << 20;
+  if (flags.is_set("auto-compaction-mode")) return;
+  const std::int64_t quota = c.storage.quota_backend_bytes;
+  const bool is_quota_small = quota > 0 && quota <= kSmallQuotaBytes;
+  c.compaction.is_default = !flags.is_set("auto-compaction-retention");
+  c.compaction.mode_name = c.compaction.is_default && !is_quota_small ? "size" : "periodic";
+}
+
 void raise_to_minimum(std::chrono::nanoseconds& value, std::string_view flag, const Log& log) {
   constexpr std::chrono::nanoseconds kLeast = 5s;
   if (value >= kLeast) return;
@@ -139,6 +150,7 @@ void drop_defaults(Config& c, const FlagSet& flags, Source source) {
     c.cluster.advertise_client_urls.clear();
   }
   if (flags.is_set("client-answer-timeout")) c.limits.wait_timeout = c.limits.response_timeout;
+  choose_compaction_mode(c, flags);
   c.http.is_v2_flag_given = flags.is_set("enable-v2");
   if (c.http.deprecates_v2() && !c.http.is_v2_flag_given) c.http.enable_v2 = false;
   const bool discovers = !c.discovery.srv.empty() || !c.discovery.srv_name.empty() ||

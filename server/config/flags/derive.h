@@ -17,7 +17,7 @@ enum class Source : std::uint8_t { command_line, file };
 
 // Clears the defaults that a given setting makes wrong. --listen-client-urls clears the advertised
 // client URLs (but not in a file), and discovery clears the initial cluster. Also turns the v2 API
-// off if --v2-deprecation asks for that.
+// off if --v2-deprecation asks for that, and chooses the default compaction mode.
 void drop_defaults(Config& config, const FlagSet& flags, Source source);
 
 // Derives the memory budgets. A flag that was given keeps its value.

@@ -192,6 +192,7 @@ class Store:
 def age(options, compaction, directory):
     quota = options.megabytes * MEGABYTE
     server = Server(options.server, directory, compaction, *QUICK, f"--quota-backend-bytes={quota}",
+                    "--auto-compaction-retention=0",
                     f"--wal-segment-bytes={min(quota // 4, 16 << 20)}",
                     f"--value-cache-bytes={min(quota // 8, 16 * MEGABYTE)}")
     server.forms([server])

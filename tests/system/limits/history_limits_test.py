@@ -9,7 +9,7 @@ from support.cases.access_case import AccessCase
 from support.cases.small_disk import SmallDiskCase, give_space_back, main, take_space
 from support.cluster import form, lead, start_all
 from support.cluster_member import await_same_hash
-from support.ctl import endpoints, run_ctl
+from support.ctl import endpoints, findings_at, run_ctl
 from support.member import MEGABYTE
 from support.namespaces import cgroup_mounts, showing_memory_limit
 from support.waiting import wait_for
@@ -78,15 +78,17 @@ class MemoryTest(AccessCase):
 
 class DiskTest(SmallDiskCase, AccessCase):
     def test_no_write_fails_on_a_disk_that_is_smaller_than_the_quota(self):
-        member = form([self.on_disk("a", DISK_MEGABYTES, BY_SIZE)])[0]
+        member = form([self.on_disk("a", DISK_MEGABYTES)])[0]
         member.start()
         caller = self.anonymous(member)
         newest = update(caller, 2 * DISK_MEGABYTES)
         self.assertEqual(limits(member), {"a": "disk"})
+        self.assertIn(("remark", "history"), findings_at(member))
         self.assertEqual(caller.call("KV/Range", key=b"key", revision=newest - 8)["count"], 1)
 
     def test_a_burst_beyond_a_third_of_the_free_space_waits_in_every_mode(self):
-        member = form([self.on_disk("a", 600, f"--wal-segment-bytes={4 * MEGABYTE}")])[0]
+        member = form([self.on_disk("a", 600, f"--wal-segment-bytes={4 * MEGABYTE}",
+                                    "--auto-compaction-retention=0")])[0]
         member.start()
         take_space(member, leave=128_000_000 + 60 * MEGABYTE)
         wait_for("the member has measured its disk",

@@ -138,7 +138,22 @@ TEST_CASE("compaction by size needs no retention, and keeps one that is given") 
   CHECK(both.is_by_size);
   CHECK(both.mode == CompactionMode::periodic);
   CHECK(both.period == 8h);
-  CHECK_FALSE(loaded({}).compaction.is_by_size);
+  CHECK_FALSE(both.is_default);
+}
+
+TEST_CASE("without either compaction setting, the mode is size unless the quota is small") {
+  CHECK(loaded({}).compaction.is_by_size);
+  CHECK(loaded({}).compaction.is_default);
+  CHECK(loaded({}, {"ETCD_AUTO_COMPACTION_RETENTION="}).compaction.is_by_size);
+  CHECK(loaded({"--quota-backend-bytes=-1"}).compaction.is_by_size);
+  CHECK(loaded({"--quota-backend-bytes=67108865"}).compaction.is_by_size);
+  for (const char* flag : {"--quota-backend-bytes=67108864", "--auto-compaction-mode=periodic",
+                           "--auto-compaction-mode=revision", "--auto-compaction-retention=0",
+                           "--auto-compaction-retention=", "--auto-compaction-retention=8"}) {
+    CAPTURE(flag);
+    CHECK_FALSE(loaded({flag}).compaction.is_by_size);
+  }
+  CHECK_FALSE(loaded({}, {"ETCD_AUTO_COMPACTION_RETENTION=0"}).compaction.is_by_size);
 }
 
 TEST_CASE("durations take days") {

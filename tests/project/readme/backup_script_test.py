@@ -207,7 +207,7 @@ class BackupScriptTest(unittest.TestCase):
         self.server.put("only live")
         self.fails(self.drill(snapshot, "app/name", "only live"), "cannot read the key only live")
         self.server.ask("maintenance/alarm",
-                        {"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": self.server.id()})
+                        {"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": 1})
         self.fails(self.drill(self.succeeds(self.backup())), "NOSPACE")
         self.wrap("quorate", f'rm -r data/member/wal; exec {shlex.quote(SERVER)} "$@"')
         self.fails(self.drill(snapshot), "did not start")

@@ -217,7 +217,7 @@ class InPlace(SnapshotCase):
             root = {"user": "root", "password": "two"}
             self.assertEqual(request(member, "PUT", "/v2/auth/users/root", root)[0], 201)
             self.assertEqual(request(member, "PUT", "/v2/auth/enable")[0], 200)
-        alarm = {"action": "ACTIVATE", "memberID": member.id(), "alarm": "NOSPACE"}
+        alarm = {"action": "ACTIVATE", "memberID": 1, "alarm": "NOSPACE"}  # no member ends it
         endpoint = f"--endpoints={member.url}"
         member.ask("maintenance/alarm", alarm)
         for words in ("user add root:three", "role add root", "user grant-role root root",

@@ -1,0 +1,46 @@
+#include "server/wiring/tasks/space_alarm.h"
+
+#include <chrono>
+#include <cstdint>
+#include <utility>
+
+namespace quorate {
+namespace {
+
+// The margin and the delay keep a store near its quota from raising and ending the alarm in turns.
+constexpr std::int64_t kDisarmBelowFifths = 4;
+constexpr std::chrono::seconds kDisarmDelay{20};
+
+}  // namespace
+
+void SpaceAlarm::tick() {
+  if (!is_needless()) return needless_since_.reset();
+  const Clock::Steady now = clock_.now();
+  if (!needless_since_) needless_since_ = now;
+  if (now - *needless_since_ >= kDisarmDelay && !is_disarming_) disarm();
+}
+
+bool SpaceAlarm::is_needless() const {
+  if (replica_.is_installing_snapshot()) return false;
+  if (!replica_.state().alarms().has({etcdserverpb::NOSPACE, replica_.config().id})) return false;
+  const replica::LimitUse quota = replica_.quota().use().quota;
+  return quota.used_bytes < quota.limit_bytes / 5 * kDisarmBelowFifths;
+}
+
+// If the proposal fails, a later tick makes another.
+void SpaceAlarm::disarm() {
+  is_disarming_ = true;
+  etcdserverpb::AlarmRequest request;
+  request.set_action(etcdserverpb::AlarmRequest::DEACTIVATE);
+  request.set_memberid(replica_.config().id.value());
+  request.set_alarm(etcdserverpb::NOSPACE);
+  auto ended = [this](const replica::Command&, const Result<replica::Applied>& result) {
+    is_disarming_ = false;
+    if (!result) return;
+    needless_since_.reset();
+    log_.info("disarmed this member's NOSPACE alarm, because it is well below its quota");
+  };
+  replica_.proposer().propose_own({}, std::move(request), std::move(ended));
+}
+
+}  // namespace quorate

@@ -66,6 +66,7 @@ quorate = executable(
   'wiring/tasks/root_setup.cc',
   'wiring/tasks/sampler.cc',
   'wiring/tasks/size_compactor.cc',
+  'wiring/tasks/space_alarm.cc',
   'wiring/tasks/uploader.cc',
   'wiring/watchdog.cc',
   coverage_sources,

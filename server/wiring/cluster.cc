@@ -51,6 +51,7 @@ Cluster::Cluster(Runtime& runtime, Storage& storage, const bootstrap::Start& sta
       version_monitor_{replica_, peers_},
       auto_compactor_{runtime.config.compaction, replica_, runtime.clock, runtime.log},
       size_compactor_{runtime, replica_},
+      space_alarm_{replica_, runtime.clock, runtime.log},
       defragmenter_(storage.backend(), *storage.data().wal, replica_, *backups_, runtime.clock,
                     runtime.log),
       disk_monitor_{runtime, wal_, replica_, step_down_},
@@ -130,6 +131,7 @@ void Cluster::run_tasks() {
   wal_.tick();
   backups_->tick(replica_);
   version_monitor_.tick();
+  space_alarm_.tick();
   disk_monitor_.tick();
   if (storage_.backend().has_failed_read()) step_down_.backend_is_unreadable();
   index_saver_.tick();

@@ -24,6 +24,7 @@
 #include "server/wiring/tasks/index_saver.h"
 #include "server/wiring/tasks/leader_step_down.h"
 #include "server/wiring/tasks/size_compactor.h"
+#include "server/wiring/tasks/space_alarm.h"
 
 namespace quorate {
 
@@ -96,6 +97,7 @@ class Cluster {
   ClusterVersionMonitor version_monitor_;
   AutoCompactor auto_compactor_;
   SizeCompactor size_compactor_;
+  SpaceAlarm space_alarm_;
   Defragmenter defragmenter_;
   DiskMonitor disk_monitor_;
   ClusterWatch watch_;

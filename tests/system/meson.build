@@ -187,6 +187,7 @@ process_tests = {
   'limits/members_first' : {},
   'limits/repack' : {'args' : with_ctl, 'timeout' : 180},
   'limits/size_compaction' : {'args' : with_ctl, 'timeout' : 180},
+  'limits/space_defaults' : {'args' : with_ctl, 'timeout' : 240},
   'limits/slow_clients' : {'args' : with_ctl, 'timeout' : 300},
   'limits/timers' : {'timeout' : 180},
   'limits/write_burst' : {},

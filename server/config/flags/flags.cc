@@ -234,11 +234,13 @@ Flags storage_flags(Config& c) {
       {"auto-compaction-mode", &c.compaction.mode_name,
        "How to limit the history. With 'periodic', --auto-compaction-retention is a time; with "
        "'revision', it is a number of revisions. 'size' keeps as much history as fits into the "
-       "quota, the memory and the disk, and "
-       "needs no retention.",
+       "quota, the memory and the disk, and needs no retention. The default is 'size', or "
+       "'periodic' with a retention or a quota of at most 64 MiB.",
        g},
       {"auto-compaction-retention", &c.compaction.retention,
-       "History to keep, as 30m, 7d, 8 (hours) or 1000 (revisions); 0 keeps all.", g},
+       "History to keep, as 30m, 7d, 8 (hours) or 1000 (revisions); 0 keeps all, unless "
+       "--auto-compaction-mode=size is given.",
+       g},
       {"backup-dir", &c.backup.dir, "Directory for automatic snapshots; empty disables them.", g},
       {"backup-url", &c.backup.url,
        "Bucket for automatic snapshots, as s3://bucket/prefix. The AWS_* variables set the "

@@ -119,6 +119,13 @@ void add_flag_notes(const MemberFacts& member, std::vector<std::string>& out) {
   }
 }
 
+bool may_lack_auto_compaction(const MemberFacts& member) {
+  return member.kind == Kind::etcd &&
+         std::ranges::none_of(member.command_line, [](const std::string& word) {
+           return flag_in(word).starts_with("auto-compaction-");
+         });
+}
+
 // With this flag, etcd 3.4 and 3.5 keep the keys of v2 among those of v3.
 bool emulates_v2(const MemberFacts& member) {
   return member.kind == Kind::etcd &&
@@ -236,6 +243,12 @@ std::vector<std::string> notes(const Probe& probe) {
                               member.name, member.endpoint));
   }
   if (!has_kind(probe, Kind::etcd)) add_missing_connections(probe, out);
+  if (std::ranges::any_of(probe.members, may_lack_auto_compaction)) {
+    out.emplace_back(
+        "Without a compaction setting, Quorate drops old history before it fills the quota, the "
+        "memory or the disk, once no etcd is left. To keep all history as etcd does, give all "
+        "members --auto-compaction-mode=periodic and --auto-compaction-retention=0.");
+  }
   add_client_notes(probe, out);
   const auto responds = [](const MemberFacts& each) { return each.error.empty(); };
   if (agreement_of(probe) == Agreement::unknown && std::ranges::all_of(probe.members, responds)) {

@@ -23,10 +23,11 @@ std::string compaction_advice(const ClusterState& state) {
                      state.revision.value_or(0));
 }
 
-// etcd counts its own file against the quota, whatever the other members compact.
+// etcd counts its own file against the quota, whatever the other members compact. By default, a
+// learner leaves the compactions to the voters.
 bool compacts_by_size(const ClusterState& state) {
   return std::ranges::all_of(state.members, [](const MemberState& member) {
-    return member.compacts_by_size || !member.responds;
+    return member.compacts_by_size || !member.responds || (member.is_learner && member.is_quorate);
   });
 }
 
@@ -167,10 +168,11 @@ std::string full_disk_advice(const MemberState& member) {
 }
 
 void add_space_findings(const ClusterState& state, std::vector<Finding>& findings) {
+  const bool is_compacted = state.compact_revision > 0;  // no limit has cost any history before
   for (const MemberState& member : state.members) {
     add_learner_quota(state, member, findings);
     if (!member.repack_obstacle.empty()) findings.push_back(repack_finding(member));
-    if (!member.history_limit.empty() && member.history_limit != "quota") {
+    if (is_compacted && !member.history_limit.empty() && member.history_limit != "quota") {
       findings.push_back(history_finding(member));
     }
     for (const auto& [path, bytes] : member.kept_backends) {

@@ -22,6 +22,8 @@ from support.waiting import Wrong, paused, wait_for
 VALUE = "v" * 100_000
 ALL = {"key": b64("k"), "range_end": b64("l")}
 CAPACITY = 75 * MEGABYTE
+# A compaction by size could overtake the client's own, which would then fail.
+BY_HAND = "--auto-compaction-retention=0"
 
 
 def put_until_refused(member):
@@ -69,9 +71,10 @@ def leave_only(member, capacity):
 
 
 class Tmpfs(SmallDiskCase):
-    def started(self):
+    def started(self, *flags):
         megabytes = 100 if self.file_system == "tmpfs" else 320
-        member, = form([self.on_disk("a", megabytes, f"--wal-segment-bytes={4 * MEGABYTE}")])
+        member, = form([self.on_disk("a", megabytes, f"--wal-segment-bytes={4 * MEGABYTE}",
+                                     *flags)])
         member.start().put("k0", VALUE)
         await_reserve(member)
         return member
@@ -109,7 +112,7 @@ class Tmpfs(SmallDiskCase):
         self.assertNotIn("LOCK", os.listdir(member.directory))
 
     def test_a_compaction_frees_a_disk_that_the_keys_have_filled(self):
-        member = self.started()
+        member = self.started(BY_HAND)
         leave_only(member, CAPACITY)
         others = os.path.join(member.directory, "others")
         os.rename(others, others + "-for-good")
@@ -129,7 +132,7 @@ class Tmpfs(SmallDiskCase):
         wait_for("what was deleted leaves the disk", lambda: member.bytes_of(".") < 33 * MEGABYTE)
 
     def test_deleting_and_compacting_bring_the_puts_back(self):
-        member = self.started()
+        member = self.started(BY_HAND)
         leave_only(member, 20 * MEGABYTE)
         check_that_deleting_brings_puts_back(self, member)
 
@@ -177,7 +180,8 @@ class ManyKeys(SmallDiskCase):
     file_system = "ext4"
 
     def test_a_delete_that_cannot_fit_is_refused_and_its_parts_bring_the_puts_back(self):
-        member = form([self.on_disk("a", 60, f"--wal-segment-bytes={4 * MEGABYTE}")])[0].start()
+        member = form([self.on_disk("a", 60, f"--wal-segment-bytes={4 * MEGABYTE}")])[0]
+        member.start(BY_HAND)
         await_reserve(member)
         with self.assertRaisesRegex(Wrong, "no space on the disk"):
             for folder in itertools.count():
@@ -211,7 +215,7 @@ class UserQuota(SmallDiskCase):
         return member
 
     def test_deleting_and_compacting_bring_the_puts_back(self):
-        member = self.started(64, f"--wal-segment-bytes={4 * MEGABYTE}")
+        member = self.started(64, f"--wal-segment-bytes={4 * MEGABYTE}", BY_HAND)
         check_that_deleting_brings_puts_back(self, member)
         self.assertIn("disk quota seems to be used up", member.log())
 

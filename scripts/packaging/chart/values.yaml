@@ -58,7 +58,9 @@ persistence:
   size: 8Gi
   annotations: {}
 
-autoCompactionMode: periodic  # or revision; or size, which keeps what fits and has no retention
+# periodic, revision, or size, which keeps what fits and has no retention. Empty means periodic, but
+# the default hour is then shortened if its history would fill the quota, the memory or the disk.
+autoCompactionMode: ""
 autoCompactionRetention: 1h  # a duration, or a number of revisions; 0 or empty keeps all history
 
 backup:

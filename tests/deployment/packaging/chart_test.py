@@ -91,13 +91,27 @@ class Chart(unittest.TestCase):
         self.assertEqual((PACKAGING / "statefulset.yaml").read_text(), made,
                          "statefulset.yaml is stale; manifest.sh says how to renew it")
 
+    def compaction_flags(self, **values):
+        return " ".join(each.removeprefix("--auto-compaction-")
+                        for each in self.member(self.render(values))["args"] if "compact" in each)
+
+    def test_only_the_default_hour_gives_way_to_the_size(self):
+        flags = self.compaction_flags
+        self.assertEqual(flags(), "mode=size retention=1h")
+        self.assertEqual(flags(autoCompactionMode="periodic"), "mode=periodic retention=1h")
+        self.assertEqual(flags(autoCompactionRetention="7d"), "mode=periodic retention=7d")
+        self.assertEqual(flags(extraArgs=["--auto-compaction-retention=0"]),
+                         "mode=periodic retention=1h retention=0")
+
+    def test_without_a_retention_all_history_stays(self):
+        for retention in (0, "0", "", None):
+            self.assertEqual(self.compaction_flags(autoCompactionRetention=retention),
+                             "retention=0")
+        own = variables(ETCD_AUTO_COMPACTION_RETENTION="5h")
+        self.assertEqual(self.compaction_flags(autoCompactionRetention=0, extraEnvVars=own), "")
+
     def test_compaction_by_size_has_no_retention(self):
-        def compaction_flags(values):
-            return [each for each in self.member(self.render(values))["args"] if "compact" in each]
-        self.assertEqual(compaction_flags({}), ["--auto-compaction-mode=periodic",
-                                                "--auto-compaction-retention=1h"])
-        self.assertEqual(compaction_flags({"autoCompactionMode": "size"}),
-                         ["--auto-compaction-mode=size"])
+        self.assertEqual(self.compaction_flags(autoCompactionMode="size"), "mode=size")
         self.assert_refused({"autoCompactionMode": "size", "autoCompactionRetention": "7d"},
                             "Remove autoCompactionRetention")
 

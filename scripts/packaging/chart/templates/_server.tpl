@@ -24,11 +24,16 @@ same for three members and more, so scaling restarts no pod.
 --listen-peer-urls={{ $peerScheme }}://0.0.0.0:{{ $service.peerPort }}
 --initial-advertise-peer-urls={{ $peerScheme }}://$(POD_NAME).{{ $domain }}:{{ $service.peerPort }}
 --listen-metrics-urls=http://0.0.0.0:{{ $service.metricsPort }}
-{{- if eq (toString .Values.autoCompactionMode) "size" }}
+{{- $retention := include "quorate.retention" . }}
+{{- $hasExtraRetention := include "quorate.hasExtraRetention" . }}
+{{- if eq .Values.autoCompactionMode "size" }}
 --auto-compaction-mode=size
-{{- else if include "quorate.retention" . }}
---auto-compaction-mode={{ .Values.autoCompactionMode }}
---auto-compaction-retention={{ include "quorate.retention" . }}
+{{- else if $retention }}
+{{- $isDefault := and (eq $retention "1h") (not $hasExtraRetention) }}
+--auto-compaction-mode={{ .Values.autoCompactionMode | default (ternary "size" "periodic" $isDefault) }}
+--auto-compaction-retention={{ $retention }}
+{{- else if not $hasExtraRetention }}
+--auto-compaction-retention=0
 {{- end }}
 {{- if include "quorate.rootSecret" . }}
 --root-password-file=/run/secrets/root/password
@@ -73,6 +78,13 @@ same for three members and more, so scaling restarts no pod.
 {{- $value := .Values.autoCompactionRetention }}
 {{- $text := kindIs "string" $value | ternary $value (int64 $value | toString) }}
 {{- if ne $text "0" }}{{ $text }}{{ end }}
+{{- end }}
+
+{{- /* Not empty if extraArgs or extraEnvVars sets the retention. */}}
+{{- define "quorate.hasExtraRetention" -}}
+{{- $name := "ETCD_AUTO_COMPACTION_RETENTION" }}
+{{- range .Values.extraArgs }}{{ if eq (include "quorate.variable" .) $name }}true{{ end }}{{ end }}
+{{- range .Values.extraEnvVars }}{{ if eq .name $name }}true{{ end }}{{ end }}
 {{- end }}
 
 {{- /* The secrets of a member, by their folder in /run/secrets. The flags above name the files. */}}

@@ -39,7 +39,7 @@ image: {repository: localhost/quorate, pullPolicy: IfNotPresent, pullSecrets: []
 service: {type: ClusterIP, port: 2379, peerPort: 2380, metricsPort: 2381, nodePorts: {}}
 networkPolicy: {allowExternal: true}
 persistence: {enabled: true, accessModes: [ReadWriteOnce], size: 8Gi, annotations: {}}
-autoCompactionMode: periodic
+autoCompactionMode: ""
 backup: {continuous: true, interval: 24h, keep: 7}
 restore: {}
 auth: {rbac: {}, tls: {}, peerTls: {caFilename: ca.crt}}

@@ -256,6 +256,10 @@ void Backend::drop(mvcc::RowSet rows, Callback<void(const replica::BackendWritte
   state_->writer.drop(std::move(rows), std::move(done));
 }
 
+bool Backend::is_blocked() const {
+  return state_->writer.is_blocked();
+}
+
 void Backend::read(std::vector<RowNumber> rows, RowsRead done) {
   auto ask = [rows = std::move(rows), &mapped = state_->mapped](Reader& reader) {
     return read_rows(reader, mapped, rows);

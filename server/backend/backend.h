@@ -86,6 +86,7 @@ class Backend final : public replica::BackendPort, public replica::MaintenancePo
   void write(replica::BackendBatch batch,
              Callback<void(const replica::BackendWritten&)> written) override;
   void drop(mvcc::RowSet rows, Callback<void(const replica::BackendWritten&)> done) override;
+  [[nodiscard]] bool is_blocked() const override;
   void read(std::vector<RowNumber> rows, RowsRead done) override;
   void read_and_use(std::vector<RowNumber> rows, UseRows use, Callback<void(Status)> done) override;
   void read_resident(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,

@@ -319,9 +319,11 @@ bool WriterThread::retry(Work&& work) {
   for (int failures = 0; !is_halted_; ++failures) {
     try {
       work();
+      is_blocked_ = false;
       if (failures > 0) log_.info("the backend is writable again");
       return true;
     } catch (const SqliteError& error) {
+      is_blocked_ = true;
       const Cause cause = error.cause();
       const bool may_recover =
           cause == Cause::unreadable && ++io_errors * kRetryPause <= kUnreadableTimeMax;

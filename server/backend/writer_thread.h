@@ -52,6 +52,7 @@ class WriterThread {
   // Batches that arrive during a transaction are committed together. A batch that may wait is
   // committed with the next tick at the latest.
   void write(replica::BackendBatch batch, WriteCallback written);
+  [[nodiscard]] bool is_blocked() const { return is_blocked_; }  // see BackendPort
   // Deletes rows in slices between batches.
   void drop(mvcc::RowSet rows, WriteCallback done);
   // See Backend. If somebody has the backend open, the file is copied instead of renamed.
@@ -142,6 +143,7 @@ class WriterThread {
   std::mutex mutex_;
   Queue queue_;
   std::atomic<bool> is_closing_ = false;
+  std::atomic<bool> is_blocked_ = false;      // the last attempt of retry() has failed
   std::atomic<bool> has_free_pages_ = false;  // enough for a vacuum, if the disk should fill
 
   // ---- The main thread's side

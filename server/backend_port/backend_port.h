@@ -118,6 +118,8 @@ class BackendPort {
   // some rows back, but if it brings back one, it also brings back all later ones.
   // Requires: they were given to write() before.
   virtual void drop(mvcc::RowSet rows, Callback<void(const BackendWritten&)> done) = 0;
+  // True while writes wait for something outside the backend: space, a lock, or a repair.
+  [[nodiscard]] virtual bool is_blocked() const { return false; }
   // Rows in the order asked for. Requires: they were written and not dropped.
   using RowsRead = Callback<void(Result<std::vector<mvcc::RowPtr>>)>;
   virtual void read(std::vector<RowNumber> rows, RowsRead done) = 0;

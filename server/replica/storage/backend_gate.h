@@ -21,6 +21,7 @@ class BackendGate final : public BackendPort {
 
   void write(BackendBatch batch, Callback<void(const BackendWritten&)> written) override;
   void drop(mvcc::RowSet rows, Callback<void(const BackendWritten&)> done) override;
+  [[nodiscard]] bool is_blocked() const override { return backend_.is_blocked(); }
   void read(std::vector<RowNumber> rows, RowsRead done) override;
   void read_and_use(std::vector<RowNumber> rows, UseRows use, Callback<void(Status)> done) override;
   void read_resident(std::span<const RowNumber> numbers, std::span<mvcc::RowPtr> rows,

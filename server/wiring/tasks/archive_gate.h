@@ -32,6 +32,7 @@ class ArchiveGate final : public replica::BackendPort {
              Callback<void(const replica::BackendWritten&)> written) override;
   void drop(mvcc::RowSet rows, Callback<void(const replica::BackendWritten&)> done) override;
 
+  [[nodiscard]] bool is_blocked() const override { return backend_.is_blocked(); }
   void read(std::vector<RowNumber> rows, RowsRead done) override {
     backend_.read(std::move(rows), std::move(done));
   }

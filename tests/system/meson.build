@@ -179,6 +179,7 @@ process_tests = {
   'limits/huge_value' : {'timeout' : 300, 'suite' : 'on-demand'},  # moves over a gigabyte
   'limits/large_requests' : {},
   'limits/last_bytes' : {},
+  'limits/replay_memory' : {'timeout' : 180},
   'limits/history_limits' : {'args' : with_ctl, 'timeout' : 180},
   'limits/long_responses' : {
     'name' : 'long_answers', 'timeout' : 180, 'suite' : ['slow', 'release'],

@@ -99,10 +99,20 @@ void ApplyLoop::run() {
   core_.reads.index_queue().applied(applied_);
 }
 
+// Refusing further entries is not enough: a few kilobytes of puts that keep their values can make
+// gigabytes of rows. A command that has begun must end, because only then can its rows be written.
+// A blocked backend may stay blocked for hours, and linearizable reads and a restart need all
+// committed entries applied.
+bool ApplyLoop::waits_for_backend() const {
+  return parts_.flusher.unflushed_bytes() > core_.config.unflushed_bytes_max && !in_progress_ &&
+         !parts_.flusher.is_backend_blocked();
+}
+
 void ApplyLoop::apply_all() {
   const std::lock_guard changing{core_.state.store().change_lock()};
   effort_spent_ = 0;
   while (!to_apply_.empty() && !is_stalled_ && !core_.lifecycle.is_halted()) {
+    if (waits_for_backend()) return;
     if (effort_spent_ >= kAppliedSlicesMax * core_.config.slice_effort) return pause();
     const raft::Entry& entry = to_apply_.front();
     ENSURE(entry.index == applied_.next());
@@ -201,6 +211,7 @@ void ApplyLoop::fetch_wanted_rows() {
 }
 
 void ApplyLoop::end_turn() {
+  if (!to_apply_.empty() && !is_stalled_ && !waits_for_backend()) pause();  // until the next turn
   mvcc::Store& store = core_.state.store();
   if (!store.cache().is_releasing()) return;
   store.flushed({});

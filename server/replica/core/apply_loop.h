@@ -1,6 +1,7 @@
 // Applies the committed entries to the state machine, in their order, and gives each result to the
 // caller that waits for it. The loop pauses while a command waits for rows from the backend, and
 // after each slice of work, so that heartbeats, keep-alives and reads go on during a large write.
+// It also pauses while the changes that the backend lacks exceed their memory budget.
 #pragma once
 
 #include <deque>
@@ -35,7 +36,8 @@ class ApplyLoop {
   void add(raft::Entry entry) { to_apply_.push_back(std::move(entry)); }
   // Applies as many entries as it can, and then runs the reads that have waited for them.
   void run();
-  // Frees a slice of the rows that a large write has left in the cache.
+  // Frees a slice of the rows that a large write has left in the cache. Resumes the loop once the
+  // backend has caught up.
   void end_turn();
   // Forgets the entries that wait, except for a command that has begun.
   void drop_waiting() { to_apply_.resize(in_progress_ ? 1 : 0); }
@@ -62,6 +64,7 @@ class ApplyLoop {
   };
 
   [[nodiscard]] bool has_backlog_above(std::size_t bytes_max) const;
+  [[nodiscard]] bool waits_for_backend() const;
   void apply_all();
   bool apply(const raft::Entry& entry);  // false: the loop pauses, or the member halts
   [[nodiscard]] bool begin_command(const raft::Entry& entry);

@@ -134,7 +134,7 @@ void BackendFlusher::write(Callback<void()> written) {
   ENSURE(batch.after <= batch.applied);
   v2_store_bytes_unwritten_ += batch.v2_store.bytes;
   log_bytes_unwritten_ += batch.log_bytes;
-  retention_.add(batch);
+  retention_.add(batch, bytes);
   if (due_compaction_) ++held_compactions_;
   held_.push_back({std::move(batch), bytes, core_.state.v2_store().tree().bytes(),
                    std::exchange(due_compaction_, {}), std::move(written)});
@@ -149,10 +149,12 @@ void BackendFlusher::pass_on_held() {
   }
 }
 
-// With only the reserve left, new rows wait for the pages that a running compaction frees.
 bool BackendFlusher::must_hold() const {
-  if (!is_short_of_space()) return false;
-  if (bytes_under_way_ >= step_bytes()) return true;
+  return is_short_of_space() && (bytes_under_way_ >= step_bytes() || waits_for_free_pages());
+}
+
+// With only the reserve left, new rows wait for the pages that a running compaction frees.
+bool BackendFlusher::waits_for_free_pages() const {
   return wal_.free_bytes() == 0 && compaction_.is_running() &&
          core_.ticks.now() - compaction_tick_ < kTicksPerCompactionMax;
 }

@@ -59,6 +59,10 @@ class BackendFlusher {
   [[nodiscard]] std::int64_t v2_node_bytes() const;
   // The size of the applied changes that stay in memory until the backend has them.
   [[nodiscard]] std::size_t unflushed_bytes() const;
+  // True while the batches wait for space or for a lock, and not just for their turn.
+  [[nodiscard]] bool is_backend_blocked() const {
+    return backend_.is_blocked() || waits_for_free_pages();
+  }
   // The size of the applied entries that the backend lacks. The log keeps them in memory.
   [[nodiscard]] std::size_t unwritten_log_bytes() const {
     return log_bytes_unwritten_ + core_.state.batch().log_bytes;
@@ -88,6 +92,7 @@ class BackendFlusher {
   void write(Callback<void()> written);
   void pass_on_held();
   [[nodiscard]] bool must_hold() const;
+  [[nodiscard]] bool waits_for_free_pages() const;
   void pass_on(HeldBatch held);
   void release_log();
   [[nodiscard]] bool has_later_compaction() const {

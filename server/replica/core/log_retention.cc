@@ -24,12 +24,12 @@ bool is_active(const raft::Node::PeerProgress& peer) {
 
 }  // namespace
 
-void LogRetention::add(const BackendBatch& batch) {
+void LogRetention::add(const BackendBatch& batch, std::size_t bytes) {
   const std::uint64_t entries = batch.applied.value() - batch.after.value();
   if (entries == 0) return;
   batches_.push_back({batch.applied, replay_cost_});
-  log_bytes_ += batch.log_bytes;
-  replay_cost_ += kReplayCostPerByte * batch.log_bytes +
+  written_bytes_ += bytes;
+  replay_cost_ += kReplayCostPerByte * bytes +
                   kReplayCostPerChange * std::max<std::uint64_t>(entries, batch.rows.size());
 }
 
@@ -42,11 +42,11 @@ std::uint64_t LogRetention::replay_cost_after(Index index) const {
 
 LogRetention::Follower& LogRetention::follow(const Peer& peer) {
   Follower& follower =
-      followers_.try_emplace(peer.id, Follower{peer.match, log_bytes_, core_.ticks.now()})
+      followers_.try_emplace(peer.id, Follower{peer.match, written_bytes_, core_.ticks.now()})
           .first->second;
   if (follower.match != peer.match || peer.state == raft::ProgressState::snapshot) {
     follower.match = peer.match;
-    follower.log_bytes_at_match = log_bytes_;
+    follower.bytes_at_match = written_bytes_;
   }
   return follower;
 }
@@ -71,7 +71,7 @@ void LogRetention::track_followers() {
 // example because its disk was full. Most of those entries are compacted history. The follower may
 // have space for the store, but not for that history.
 bool LogRetention::is_stuck(const Follower& follower, const Store& store) const {
-  return log_bytes_ - follower.log_bytes_at_match >
+  return written_bytes_ - follower.bytes_at_match >
          store.bytes + core_.config.unflushed_bytes_max / 4;
 }
 

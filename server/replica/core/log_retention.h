@@ -32,8 +32,9 @@ class LogRetention {
   // The arguments must outlive this object.
   LogRetention(const Core& core, LogPort& wal) : core_{core}, wal_{wal} {}
 
-  // Call for each batch of applied entries, in order.
-  void add(const BackendBatch& batch);
+  // Call for each batch of applied entries, in order. `bytes` is the size of the entries or of
+  // their rows, whichever is larger: a short entry can make large rows.
+  void add(const BackendBatch& batch, std::size_t bytes);
   // Call at each tick, and before Raft learns that a snapshot transfer has ended.
   void track_followers();
   // Drops the entries that nobody needs, from the memory and from the WAL.
@@ -43,9 +44,9 @@ class LogRetention {
   using Peer = raft::Node::PeerProgress;
   struct Follower {
     Index match;
-    std::uint64_t log_bytes_at_match = 0;  // `log_bytes_` when `match` was first seen
-    std::uint64_t active_tick = 0;         // when it was last active, or this member began to lead
-    bool catches_up = false;               // after a snapshot
+    std::uint64_t bytes_at_match = 0;  // `written_bytes_` when `match` was first seen
+    std::uint64_t active_tick = 0;     // when it was last active, or this member began to lead
+    bool catches_up = false;           // after a snapshot
   };
   struct Batch {
     Index last;
@@ -71,7 +72,7 @@ class LogRetention {
   LogPort& wal_;
   std::map<MemberId, Follower> followers_;  // empty unless this member leads
   std::deque<Batch> batches_;               // those with stored entries, the oldest first
-  std::uint64_t log_bytes_ = 0;             // of all batches so far
+  std::uint64_t written_bytes_ = 0;         // of all batches so far
   std::uint64_t replay_cost_ = 0;           // likewise
 };
 

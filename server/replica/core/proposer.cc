@@ -267,9 +267,14 @@ bool Proposer::has_steady_leader() const {
 // While the backend is far behind, proposals wait too. That slows down the clients that wait for
 // their responses, and refuses none of them. They also wait until those of earlier terms are
 // settled, so that they do not overtake one that has to be proposed again.
+//
+// A starting member has no clients yet. It must publish itself before it serves even reads, so it
+// does not wait for a backend that may be blocked.
 bool Proposer::may_propose() const {
+  const bool is_backlog_low =
+      parts_.flusher.unflushed_bytes() <= core_.config.unflushed_bytes_max / 4 * 3;
   return has_steady_leader() && !sent_.has_any_before(core_.consensus.node().term()) &&
-         parts_.flusher.unflushed_bytes() <= core_.config.unflushed_bytes_max / 4 * 3;
+         (is_backlog_low || !core_.lifecycle.is_serving());
 }
 
 void Proposer::write_ended() {

@@ -45,6 +45,7 @@ class HandBackend final : public BackendPort, public SnapshotPort, public Backen
   void drop(mvcc::RowSet numbers, Callback<void(const BackendWritten&)> done) override {
     writes.push_back({{}, std::move(done), numbers.take_first(numbers.size())});
   }
+  [[nodiscard]] bool is_blocked() const override { return lacks_space; }
   void read(std::vector<RowNumber> numbers, RowsRead done) override {
     reads.push_back({std::move(numbers), std::move(done)});
   }
@@ -85,6 +86,7 @@ class HandBackend final : public BackendPort, public SnapshotPort, public Backen
   std::deque<Read> reads;
   RowNumber last_resident;  // later rows need a read
   BackendSize size;         // that each write reports
+  bool lacks_space = false;
   BackendContents received;
   Callback<void(Result<Restored>)> loaded;
 };

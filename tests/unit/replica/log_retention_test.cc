@@ -103,6 +103,16 @@ TEST_CASE_FIXTURE(StoppedThird, "a silent follower's entries go once a snapshot 
     REQUIRE(keeps_entries());
     pass(30, 1, 1'000'000);
   }
+  SUBCASE("short entries that make large rows") {
+    member.backend.size.used_bytes = 50'000'000;
+    pass(1, 1, 1'000'000);
+    REQUIRE(keeps_entries());
+    etcdserverpb::PutRequest again;
+    again.set_key("key");
+    again.set_ignore_value(true);
+    for (int i = 0; i < 15; ++i) member.put(again);
+    pass(2);
+  }
   SUBCASE("many small entries, in a store a hundred times their size") {
     member.backend.size.used_bytes = 5'000'000;
     pass(1, 1);

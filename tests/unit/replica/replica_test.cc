@@ -254,6 +254,31 @@ TEST_CASE("a burst of writes above the bound on rows is not refused") {
   for (const auto& response : responses) CHECK(response->error() == "ok");
 }
 
+TEST_CASE("applying pauses above the bound on rows, unless the backend is blocked") {
+  auto options = HandMember{}.options;
+  options.config.unflushed_bytes_max = 10'000;
+  HandMember member{options};
+  (void)member.put("k", std::string(1'000, 'v'));
+  member.run();
+  etcdserverpb::PutRequest again;
+  again.set_key("k");
+  again.set_ignore_value(true);
+  ResponsePtr last;
+  for (int i = 0; i < 50; ++i) last = member.put(again);
+  member.run_without_backend();
+  CHECK(member.replica->store().unflushed_bytes() > 10'000);
+  CHECK(member.replica->store().unflushed_bytes() < 11'500);
+  CHECK(last->error() == "none yet");
+  SUBCASE("the backend takes the rows") {
+    member.run();
+  }
+  SUBCASE("the backend waits for space") {
+    member.backend.lacks_space = true;
+    member.run_without_backend();
+  }
+  CHECK(last->error() == "ok");
+}
+
 TEST_CASE("a transaction that compares a value in the file waits, and later ones wait for it") {
   HandMember member{small(0)};
   member.run();

@@ -42,28 +42,28 @@ bool has_put(const Ops& ops) {
   return std::any_of(ops.begin(), ops.end(), [](const auto& op) { return op.has_request_put(); });
 }
 
-// The first keys stand for the length of all.
-std::int64_t tombstones_of(const DeleteRangeRequest& request, const mvcc::KeyIndex& index) {
-  constexpr std::int64_t kSampledKeys = 128;
+std::int64_t tombstones_of(const DeleteRangeRequest& request, const mvcc::KeyIndex& index,
+                           std::int64_t bytes_max) {
   if (request.range_end().empty()) return 0;
   const auto range = mvcc::KeyRange::of(request.key(), request.range_end());
-  const std::int64_t count = index.count(range);
-  if (count < kSampledKeys) return 0;
-  std::int64_t sampled = 0;
-  std::int64_t key_bytes = 0;
+  std::int64_t bytes = 0;
   index.visit(range, Revision{}, [&](const mvcc::Found& found) {
-    key_bytes += std::ssize(found.key);
-    return ++sampled < kSampledKeys ? mvcc::KeyIndex::Visit::go_on : mvcc::KeyIndex::Visit::stop;
+    bytes += std::ssize(found.key) + std::int64_t{PageFill::kColumnBytes};
+    return bytes <= bytes_max ? mvcc::KeyIndex::Visit::go_on : mvcc::KeyIndex::Visit::stop;
   });
-  return count * (key_bytes / kSampledKeys + std::int64_t{PageFill::kColumnBytes});
+  return bytes;
 }
 
-std::int64_t tombstones_of(const TxnRequest& txn, const mvcc::KeyIndex& index) {
+std::int64_t tombstones_of(const TxnRequest& txn, const mvcc::KeyIndex& index,
+                           std::int64_t bytes_max) {
   const auto of_branch = [&](const Ops& ops) {
     std::int64_t bytes = 0;
     for (const auto& op : ops) {
-      if (op.has_request_delete_range()) bytes += tombstones_of(op.request_delete_range(), index);
-      if (op.has_request_txn()) bytes += tombstones_of(op.request_txn(), index);
+      if (op.has_request_delete_range()) {
+        bytes += tombstones_of(op.request_delete_range(), index, bytes_max - bytes);
+      } else if (op.has_request_txn()) {
+        bytes += tombstones_of(op.request_txn(), index, bytes_max - bytes);
+      }
     }
     return bytes;
   };
@@ -72,10 +72,13 @@ std::int64_t tombstones_of(const TxnRequest& txn, const mvcc::KeyIndex& index) {
 
 }  // namespace
 
-std::int64_t tombstone_bytes(const Request& request, const mvcc::KeyIndex& index) {
-  if (const auto* txn = std::get_if<TxnPtr>(&request)) return tombstones_of(**txn, index);
+std::int64_t tombstone_bytes(const Request& request, const mvcc::KeyIndex& index,
+                             std::int64_t bytes_max) {
+  if (const auto* txn = std::get_if<TxnPtr>(&request)) {
+    return tombstones_of(**txn, index, bytes_max);
+  }
   const auto* const removal = std::get_if<DeleteRangeRequest>(&request);
-  return removal == nullptr ? 0 : tombstones_of(*removal, index);
+  return removal == nullptr ? 0 : tombstones_of(*removal, index, bytes_max);
 }
 
 std::uint64_t space_cost(const Request& request) {

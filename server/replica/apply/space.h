@@ -13,9 +13,11 @@ namespace quorate::replica {
 // as much as the puts of its larger branch, nested transactions included.
 [[nodiscard]] std::uint64_t space_cost(const Request& request);
 
-// An estimate of the tombstones that a request's range deletes would add now, in bytes. Ranges of
-// few keys count as 0.
-[[nodiscard]] std::int64_t tombstone_bytes(const Request& request, const mvcc::KeyIndex& index);
+// An estimate of the tombstones that a request's range deletes would add now, in bytes. It visits
+// every key in the ranges, but stops once the sum exceeds `bytes_max`. A delete of a single key
+// counts as 0, because it cannot be split.
+[[nodiscard]] std::int64_t tombstone_bytes(const Request& request, const mvcc::KeyIndex& index,
+                                           std::int64_t bytes_max);
 
 // The cost of a v2 request. This is an upper bound.
 [[nodiscard]] std::uint64_t space_cost(const v2store::Command& request);

@@ -51,11 +51,11 @@ void Quota::set_history_spent(bool is_so) {
 // margin. If they did not fit, no later compaction could ever reach the backend.
 Status Quota::check_deletes(const Request& request) const {
   constexpr std::int64_t kSmallBytes = 200'000;  // member/reserve has space for these
-  const std::int64_t bytes = tombstone_bytes(request, core_.state.store().index());
-  if (bytes <= kSmallBytes) return {};
   const std::int64_t taken =
       flusher_.size().used_bytes + static_cast<std::int64_t>(core_.state.store().unflushed_bytes());
-  if (bytes / 2 * 5 <= disk_capacity_ - taken) return {};
+  const std::int64_t bytes_max = std::max(kSmallBytes, (disk_capacity_ - taken) / 5 * 2);
+  if (taken <= bytes_max) return {};  // no tombstone is larger than the row that it deletes
+  if (tombstone_bytes(request, core_.state.store().index(), bytes_max) <= bytes_max) return {};
   return Error{Code::resource_exhausted,
                "etcdserver: no space on the disk of the data directory for so large a delete: "
                "delete fewer keys at a time, and compact after each delete"};

@@ -80,7 +80,8 @@ class Quota {
   }
   // Sets the size that the backend could reach if it took the reserve too.
   void set_disk_capacity(std::int64_t bytes) { disk_capacity_ = bytes; }
-  // Fails for a large delete whose tombstones the disk cannot take.
+  // Fails for a large delete whose tombstones the disk cannot take. Walks the delete's ranges if
+  // the disk is too small for a delete of all keys.
   [[nodiscard]] Status check_deletes(const Request& request) const;
   [[nodiscard]] bool is_disk_full() const { return measured_disk_space_ == 0; }
   // Reserves disk space for a request. If there is too little, reserves nothing and returns false.

@@ -107,3 +107,37 @@ TEST_CASE("under compaction by size, a put waits for a full disk until the histo
     CHECK(put->error() == no_disk_space().message);
   }
 }
+
+TEST_CASE("a delete is judged by all keys of its range") {
+  struct Keys {
+    int count;
+    std::size_t bytes;
+  };
+  struct Range {
+    Keys first;
+    Keys rest;
+    bool fits;
+  };
+  for (const Range& range :
+       {Range{{128, 1'000}, {1'000, 0}, true}, Range{{128, 0}, {100, 10'000}, false},
+        Range{{0, 0}, {100, 10'000}, false}}) {
+    CAPTURE(range.first.bytes);
+    MemberOnDisk member{false};
+    int number = 10'000;
+    for (const Keys& keys : {range.first, range.rest}) {
+      for (int i = 0; i < keys.count; ++i) {
+        member.put("k" + std::to_string(++number) + std::string(keys.bytes, '-'), "");
+      }
+    }
+    member.backend.size.used_bytes = 2'000'000;
+    member.run();
+    member.quota().set_disk_capacity(3'000'000);
+    etcdserverpb::DeleteRangeRequest removal;
+    removal.set_key("k");
+    removal.set_range_end("l");
+    etcdserverpb::TxnRequest txn;
+    *txn.add_failure()->mutable_request_delete_range() = removal;
+    CHECK(member.quota().check_deletes(request_of(removal)).has_value() == range.fits);
+    CHECK(member.quota().check_deletes(request_of(txn)).has_value() == range.fits);
+  }
+}

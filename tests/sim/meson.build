@@ -167,6 +167,19 @@ test(
   timeout : 120,
 )
 
+# The writes that wait for a nearly full disk.
+test(
+  'sim_write_queue',
+  executable(
+    'write_queue_sim_test', 'write_queue_main.cc', '../unit/replica/hand_member.cc',
+    '../unit/replica/hand_ports.cc',
+    dependencies : [auth_world_dep, raft_testing_dep, replica_testing_dep],
+  ),
+  args : sim_is_slow ? ['--seeds', '2'] : [],
+  suite : 'quick',
+  timeout : 120,
+)
+
 # The founding of clusters. It needs neither Raft nor a store, so it is a small program of its own.
 founding_sim_test = executable(
   'founding_sim_test', 'founding/founding_main.cc', 'founding/host.cc', 'founding/world.cc',

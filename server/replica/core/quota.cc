@@ -12,6 +12,12 @@
 namespace quorate::replica {
 namespace {
 
+// A write is small if it costs less than this.
+constexpr std::int64_t kSmallWriteBytes = 16 << 10;
+// The first write in the queue lets this many bytes of small writes pass. Without a limit, they
+// could take all the space that a compaction frees for it.
+constexpr std::int64_t kPassingBytesMax = 1'000'000;
+
 std::int64_t disk_bytes_for(std::int64_t cost) {
   return std::max<std::int64_t>(cost * std::int64_t{kCopiesOnDisk}, kDiskSpaceMin);
 }
@@ -205,7 +211,7 @@ void Quota::refuse(Request refused, CommandDone done) {
 
 // ---- Writes that wait
 
-// A write that fits waits behind the others too, or small writes could starve a large one.
+// A write that fits joins the queue too. release() decides in the same turn whether it may pass.
 //
 // A waiting write causes a compaction of the whole cluster's history. A learner that is a quarter
 // over its quota has a smaller one than the leader, so it refuses the write instead.
@@ -231,18 +237,48 @@ std::vector<OwnProposal> Quota::release(Deadline now) {
   if (has_alarm()) refuse_waiting(0);
   std::vector<OwnProposal> released;
   while (is_awaited()) {
+    if (auto passing = take_passing()) {
+      released.push_back(*std::move(passing));
+      continue;
+    }
     Waiting& first = waiting_.front();
     const auto cost = static_cast<std::uint64_t>(first.cost);
     if (!compacts_by_size() && !exceeds_disk(first.cost) && !has_space_for(cost)) {
       refuse_waiting(first.cost);
       break;
     }
-    const bool fits = (first.is_admitted || has_space_for(cost)) && take_disk_space(cost);
+    const bool fits = (first.is_admitted || has_space_for(cost)) && take_disk_space_for(first);
     if (!fits && !first.proposal.deadline.has_come(now)) break;
     released.push_back(std::move(first.proposal));
     waiting_.pop_front();
   }
   return released;
+}
+
+// Removes and returns the oldest small write, if it fits, and may pass the first write.
+std::optional<OwnProposal> Quota::take_passing() {
+  Waiting& first = waiting_.front();
+  if (first.cost < kSmallWriteBytes) return std::nullopt;
+  if (!has_space_for(static_cast<std::uint64_t>(first.cost))) return std::nullopt;
+  const auto small = std::ranges::find_if(
+      waiting_, [](const Waiting& each) { return each.cost < kSmallWriteBytes; });
+  if (small == waiting_.end()) return std::nullopt;
+  if (first.passed_bytes + small->cost > kPassingBytesMax) return std::nullopt;
+  if (!take_disk_space(static_cast<std::uint64_t>(small->cost))) return std::nullopt;
+  first.passed_bytes += small->cost;
+  OwnProposal passing = std::move(small->proposal);
+  waiting_.erase(small);
+  return passing;
+}
+
+// The write may borrow from the reserve what the passing writes have taken from it. Otherwise a
+// trickle of them would keep it waiting for ever on a disk that has just enough space. No space is
+// left after such a loan, so each measurement allows only one.
+bool Quota::take_disk_space_for(const Waiting& first) {
+  if (exceeds_disk(first.cost)) return false;
+  if (std::cmp_less(disk_space_ / kCopiesOnDisk, first.cost - first.passed_bytes)) return false;
+  disk_space_ -= std::min(disk_space_, static_cast<std::uint64_t>(first.cost) * kCopiesOnDisk);
+  return true;
 }
 
 void Quota::admit_first() {

@@ -3,6 +3,9 @@
 // A v3 write that the disk's last measurement has no space for waits here. Only a measurement that
 // began after its arrival refuses it. With compacts_by_size(), a write beyond the quota or
 // the disk also waits until a compaction has freed space, or it is known that none can.
+//
+// Small writes pass a write that waits only for the disk, because leader elections depend on them.
+// tests/sim/write_queue_main.cc shows that no large write starves.
 #pragma once
 
 #include <cstdint>
@@ -42,7 +45,7 @@ class Quota {
   // default has exceptions that an explicit --auto-compaction-mode=size lacks.
   [[nodiscard]] bool compacts_by_size() const;
 
-  // ---- Writes that wait, in the order of their arrival
+  // ---- Writes that wait. The small ones keep the order of their arrival, and so do the others.
 
   // If not, the caller reserves the write's disk space. Otherwise release() does.
   [[nodiscard]] bool must_wait(std::uint64_t cost) const;
@@ -91,10 +94,13 @@ class Quota {
   struct Waiting {
     OwnProposal proposal;
     std::int64_t cost;
-    std::uint64_t arrival;  // the number of disk measurements that had begun
+    std::uint64_t arrival;          // the number of disk measurements that had begun
+    std::int64_t passed_bytes = 0;  // of the small writes that have passed it while it was first
     bool is_admitted = false;
   };
 
+  [[nodiscard]] std::optional<OwnProposal> take_passing();
+  [[nodiscard]] bool take_disk_space_for(const Waiting& first);
   [[nodiscard]] std::vector<PendingCommands::Entry> take_waiting(
       FunctionRef<bool(const Waiting&)> is_taken);
   [[nodiscard]] bool exceeds_disk(std::int64_t cost) const;

@@ -108,6 +108,23 @@ TEST_CASE("under compaction by size, a put waits for a full disk until the histo
   }
 }
 
+TEST_CASE("a small put passes a put that waits for the disk, but none that waits for the quota") {
+  for (const bool is_quota_full : {false, true}) {
+    CAPTURE(is_quota_full);
+    MemberOnDisk member{true};
+    member.measure(50'000);
+    if (is_quota_full) {
+      member.backend.size.used_bytes = member.options.config.quota_bytes - 10'000;
+      member.replica->set_backend_size(member.backend.size);
+    }
+    const auto large = member.put("large", std::string(20'000, 'v'));
+    const auto small = member.put("small", "value");
+    member.run();
+    CHECK(large->error() == "none yet");
+    CHECK(small->error() == (is_quota_full ? "none yet" : "ok"));
+  }
+}
+
 TEST_CASE("a delete is judged by all keys of its range") {
   struct Keys {
     int count;

@@ -5,11 +5,11 @@
 #include <sys/statvfs.h>
 
 #include "common/fs/descriptor.h"
+#include "common/space_thresholds.h"
 
 namespace quorate {
 namespace {
 
-constexpr std::uint64_t kKeptMax = 128'000'000;
 constexpr std::uint64_t kKeptShare = 4;
 
 // A file system without a size, such as ramfs, reports zeros (statfs(2)). Its space is unknown.
@@ -17,7 +17,7 @@ std::optional<DiskSpace> space_of(const struct ::statvfs& disk) {
   const std::uint64_t size = std::uint64_t{disk.f_blocks} * disk.f_frsize;
   if (size == 0) return std::nullopt;
   return DiskSpace{std::uint64_t{disk.f_bavail} * disk.f_frsize,
-                   std::min(kKeptMax, size / kKeptShare), size};
+                   std::min(space_thresholds::kReserveBytesMax, size / kKeptShare), size};
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/space_thresholds.h"
 #include "server/backend_port/repack_rule.h"
 
 namespace quorate::backend {
@@ -19,10 +20,8 @@ constexpr std::int64_t kSpareBytesMin = 256 << 10;
 // A vacuum begins once the surplus is a megabyte and, unless the disk is low, 1/16 of the file.
 constexpr std::int64_t kSurplusShare = 16;
 constexpr std::int64_t kSurplusBytesMin = 1 << 20;
-// With less free space on the disk, replication slows down (docs/limits.md).
-constexpr std::int64_t kLowDiskBytes = 256'000'000;
-// A repack leaves this much of the disk to the writes.
-constexpr std::int64_t kWriteBytes = 10'000'000;
+using space_thresholds::kLowDiskBytes;
+using space_thresholds::kWriteBytes;
 // More than any disk has, and small enough to add to.
 constexpr std::int64_t kUnlimitedBytes = std::int64_t{1} << 60;
 // etcd's alert etcdDatabaseHighFragmentationRatio fires after ten minutes of is_fragmented().

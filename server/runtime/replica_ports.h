@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "common/clock.h"
+#include "common/space_thresholds.h"
 #include "server/metrics/metrics.h"
 #include "server/metrics/recent_fsyncs.h"
 #include "server/net/loop/loop.h"
@@ -81,7 +82,7 @@ class WalPort final : public replica::LogPort {
   }
 
  private:
-  static constexpr std::uint64_t kFreeBytesMin = std::uint64_t{512} << 20;
+  static constexpr std::uint64_t kFreeBytesMin = space_thresholds::kSpareMarginBytes;
   static constexpr std::uint64_t kSegmentBytesMin = std::uint64_t{1} << 20;
 
   // Decides whether the main thread may write the batch itself. A client that sends one change at a

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/ensure.h"
+#include "common/space_thresholds.h"
 #include "server/replica/apply/conf_state_json.h"
 #include "server/replica/core/consensus.h"
 #include "server/replica/core/watches.h"
@@ -24,8 +25,7 @@ constexpr std::size_t kBusyTreeBytes = std::size_t{64} << 10;
 constexpr std::uint64_t kTicksPerBusyTreeWrite = 10;
 // A restore by time takes a batch as a whole, or not at all.
 constexpr std::chrono::milliseconds kBatchSpanMax{100};
-// The free space may lag a second behind the disk. The WAL can grow by this much in that time.
-constexpr std::uint64_t kAmpleBytes = 128'000'000;
+using space_thresholds::kAmpleBytes;
 // A compaction may wait for a slow reader, or for a later batch if it saves the index first. So
 // batches wait for a compaction only this long.
 constexpr std::uint64_t kTicksPerCompactionMax = 30;

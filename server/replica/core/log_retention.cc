@@ -4,6 +4,7 @@
 #include <chrono>
 #include <optional>
 
+#include "common/space_thresholds.h"
 #include "server/replica/core/consensus.h"
 
 namespace quorate::replica {
@@ -14,9 +15,7 @@ constexpr std::chrono::minutes kAbsenceMax{10};
 // a byte of a snapshot took 5 ns, a replayed byte 10 to 25 ns, and each entry 3 us more.
 constexpr std::uint64_t kReplayCostPerByte = 4;
 constexpr std::uint64_t kReplayCostPerChange = 1000;
-// A compaction by size, a repack and the alert QuorateDiskNearlyFull all need less free space than
-// the store's size and this margin, which covers the writes until the next measurement.
-constexpr std::uint64_t kSpareMarginBytes = std::uint64_t{512} << 20;
+using space_thresholds::kSpareMarginBytes;
 
 bool is_active(const raft::Node::PeerProgress& peer) {
   return peer.state != raft::ProgressState::probe || peer.recently_active;

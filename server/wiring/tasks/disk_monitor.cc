@@ -9,6 +9,7 @@
 
 #include "common/fs/held_directory.h"
 #include "common/full_disk.h"
+#include "common/space_thresholds.h"
 #include "common/sys/disk_space.h"
 #include "server/backend/backend_copy.h"
 #include "server/backend/start_reserve.h"
@@ -20,8 +21,7 @@ namespace quorate {
 namespace {
 
 constexpr std::uint64_t kUnknownFreeBytes = std::numeric_limits<std::uint64_t>::max();
-// Free pages are of no use to the WAL and to the vacuum itself, so puts leave them this much.
-constexpr std::uint64_t kWorkingBytes = 8'000'000;
+using space_thresholds::kWorkingBytes;
 // For this long after a disk quota was used up, the WAL and the backend's backlog stay small.
 constexpr std::chrono::minutes kCautionTime{1};
 

@@ -68,6 +68,7 @@ backend_lib = static_library(
   'writer_thread.cc',
   'read/value_sizes.cc',
   'index_rows.cc',
+  'space_scheduler.cc',
   link_with : mapped_lib,
   include_directories : root_inc,
   cpp_args : mapped_args + coverage_args,

@@ -1,4 +1,4 @@
-// The states of a WriterThread. Each of the six parts below changes on its own.
+// The states of a WriterThread. Each of the five parts below changes on its own.
 //
 // 1. The writer. Every write goes through retry().
 //
@@ -36,18 +36,8 @@
 //
 //    row check: PAUSED --check_due_--> CHECKING --last row, or an error--> PAUSED
 //
-// 5. The vacuum (vacuum_state_). It runs in steps, so batches are committed in between.
-//
-//    OFF --VacuumPolicy, or defragment()--> STEPPING --done, or an error--> OFF
-//                    an obstacle, or a compaction | ^ housekeeping
-//                                                 v |
-//                                               WAITING
-//
-// 6. A requested defragmentation (stage_). REQUIRED runs the vacuum. OPTIONAL is the repack that
-//    frees little. The main thread posts each of its steps, because it knows who still waits.
-//
-//    NONE --defragment()--> REQUIRED --done without a repack--> OPTIONAL --done, abandoned--> NONE
-//                              ^---------------defragment()--------'
+// 5. Compaction, vacuum and repack. Their state is the scheduler's (space_scheduler.h). The thread
+//    carries out one slice in each turn, so batches are committed in between.
 #include "server/backend/writer_thread.h"
 
 #include <algorithm>
@@ -56,6 +46,7 @@
 #include <exception>
 #include <filesystem>
 #include <future>
+#include <limits>
 #include <string>
 #include <thread>
 #include <utility>
@@ -119,11 +110,6 @@ std::size_t stored_bytes(const replica::BackendBatch& batch) {
 
 }  // namespace
 
-struct WriterThread::Deletion {
-  mvcc::RowSet rows;
-  WriteCallback done;
-};
-
 WriterThread::WriterThread(const Options& options, MappedRows& mapped,
                            BackendFile::PauseReaders pause_readers, Executor& executor, Log log)
     : executor_{executor},
@@ -131,7 +117,7 @@ WriterThread::WriterThread(const Options& options, MappedRows& mapped,
       options_{options},
       reserve_{options.path},
       file_{options, &mapped, std::move(pause_readers)},
-      vacuum_policy_{Clock::now(), options.quota_bytes} {
+      vacuum_{file_, log_, vacuum_hooks(), options.quota_bytes} {
   if (is_address_space_limited()) {
     log_.info(
         "the address space is limited, so the backend is not memory-mapped and reads are slower; "
@@ -207,11 +193,9 @@ void WriterThread::post_queue() {
 
 void WriterThread::drop(mvcc::RowSet rows, WriteCallback done) {
   post([this, job = Deletion{std::move(rows), std::move(done)}]() mutable {
-    vacuum_policy_.note_compaction(Clock::now());
     vacuum_.note_compaction(job.rows);
-    ++compactions_;
-    added_rows_ = 0;
-    drop_slice(std::move(job));
+    deletions_.push_back(std::move(job));
+    take_turn();
   });
 }
 
@@ -226,7 +210,7 @@ void WriterThread::take_over(std::string path, Callback<void(Loaded)> done) {
       }
       writer().resume({});
       check_due_ = {};
-      vacuum_policy_ = {Clock::now(), options_.quota_bytes};
+      vacuum_.note(scheduling::Replaced{Clock::now()});
       state = writer().load();
     });
     if (!is_done) return;
@@ -240,49 +224,23 @@ void WriterThread::defragment(replica::MaintenancePort::HasTime has_time,
   if (defragment_callers_.size() >= kDefragmentCallersMax) {
     return executor_.post([done = std::move(done)]() mutable { done(too_many_requests()); });
   }
-  defragment_callers_.add(std::move(has_time), std::move(done));
-  if (!defragment_begun_) continue_defragment(false);
-}
-
-// `has_met_run`: the new callers, if any, came during the defragmentation for other callers.
-void WriterThread::continue_defragment(bool has_met_run) {
-  if (!defragment_begun_) defragment_begun_ = Clock::now();
-  if (!defragment_callers_.advance(Stage::none, Stage::required)) {
-    const bool has_time = defragment_callers_.has_time();
-    // The last callers get their response once the copy is removed.
-    thread_.post([this, has_time] { optional_repack_step(has_time); });
-    if (has_time) defragment_callers_.respond_to_those_without_time();
-    return;
-  }
   log_.info("starting defragment");
-  post([this, has_met_run] {
-    stage_ = Stage::required;
-    retry([&] {
-      if (has_met_run) return vacuum_.begin_next_request();
-      vacuum_.begin(Vacuum::Trigger::request);
-    });
-    if (vacuum_state_ != VacuumState::stepping) vacuum_step();
+  post([this, id = defragment_callers_.add(std::move(has_time), std::move(done))] {
+    retry([&] { vacuum_.request(id); });
+    post_turn();
   });
 }
 
-// The optional stage reports after each of its steps.
-void WriterThread::finish_stage(const Status& status, bool has_optional_repack) {
-  ENSURE(defragment_begun_.has_value());
-  if (has_optional_repack) {
-    defragment_callers_.advance(Stage::required, Stage::optional);
-    return continue_defragment(true);
-  }
+void WriterThread::respond(const scheduling::Response& response, const Status& status) {
+  if (!is_defragmenting()) return;
   if (status) {
-    const auto took = Clock::now() - *defragment_begun_;
+    const auto took = Clock::now() - response.begun;
     log_.info("finished defragment", {{"took", took}});
     if (on_defragmented_) on_defragmented_(took);
   } else {
     log_.warn("failed to defragment", {{"error", status.error().message}});
   }
-  defragment_callers_.respond(Stage::required, status);
-  defragment_callers_.respond(Stage::optional, {});
-  defragment_begun_.reset();
-  if (is_defragmenting()) continue_defragment(true);
+  defragment_callers_.respond(response.last, status);
 }
 
 void WriterThread::on_corruption(CorruptionCallback callback) {
@@ -368,6 +326,7 @@ void WriterThread::halt(const SqliteError& error) {
   vacuum_.discard_copy(error.what());
   log_.error("the backend is corrupt; writes to it have stopped", {{"error", error.what()}});
   executor_.post([callback = on_corruption_, found] { callback(found); });
+  post_turn();  // fails the requests that wait
 }
 
 void WriterThread::pause_before_retry(const SqliteError& error, int failures) {
@@ -416,23 +375,21 @@ void WriterThread::commit_queue() {
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < queued.batches.size(); ++i) {
     bytes += stored_bytes(queued.batches[i]);
-    added_rows_ += queued.batches[i].rows.size();
     part.batches.push_back(std::move(queued.batches[i]));
     part.callbacks.push_back(std::move(queued.callbacks[i]));
     if (bytes < bytes_max && i + 1 < queued.batches.size()) continue;
-    vacuum_.note_write(bytes);
     retry([&] { secure_checkpoint(bytes); });
-    if (!commit(std::exchange(part, {}))) return;
+    if (!commit(std::exchange(part, {}), bytes)) return;
     bytes = 0;
   }
 }
 
-bool WriterThread::commit(Queue part) {
+bool WriterThread::commit(Queue part, std::size_t bytes) {
   replica::BackendWritten state;
   if (!retry_making_space([&] { state = writer().write(part.batches); })) return false;
-  vacuum_policy_.note_write(state.size);
-  // The quota may be full before the next tick.
-  if (vacuum_policy_.wants_repack(state.size)) try_begin_repack();
+  scheduling::Written written{.size = state.size, .bytes = static_cast<std::int64_t>(bytes)};
+  for (const replica::BackendBatch& batch : part.batches) written.rows += std::ssize(batch.rows);
+  if (vacuum_.note(written).wants_turn) post_turn();
   unsynced_commits_.push_back(state.commit_time);
   has_new_commit_ = true;
   file_.adopt_stopper();
@@ -543,136 +500,100 @@ void WriterThread::retry_checkpoint() {
   }
 }
 
-// A compaction deletes twice as fast as the batches add rows. Otherwise a writer that is behind,
-// and so commits much between two slices, would never finish it.
-void WriterThread::drop_slice(Deletion job) {
-  replica::BackendWritten state;
-  for (std::size_t slices = 1 + 2 * std::exchange(added_rows_, 0) / kRowsPerSlice;;) {
-    // Delete in file order, so that each page is written once and not once for each row.
-    const std::vector<RowNumber> slice = job.rows.take_first(kRowsPerSlice);
-    if (!retry_making_space([&] { state = writer().drop(slice); })) return;
-    vacuum_.note_drop(slice);
-    vacuum_policy_.note_drop(state.size);
-    if (--slices == 0 || job.rows.is_empty() || is_closing_) break;
-    retry([&] {
-      if (writer().wants_checkpoint()) checkpoint();
-    });
-  }
-  if (job.rows.is_empty()) --compactions_;
-  retry([&] {
-    if (writer().wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
-    if (job.rows.is_empty() && writer().has_stale_gaps()) writer().measure_gaps();
-    state.size = writer().size();
-    // The next compaction may begin before the next tick.
-    if (compactions_ == 0) consider_vacuum(Pace::busy);
-  });
-  executor_.post([this, state, job = std::move(job)]() mutable {
-    if (job.rows.is_empty()) return job.done(state);
-    thread_.post([this, job = std::move(job)]() mutable { drop_slice(std::move(job)); });
-  });
-}
-
 // Leases and v2 keys leave gaps without a compaction. Measuring them takes at most 1% of the time.
 void WriterThread::refresh_gaps() {
   const auto begun = Clock::now();
-  if (compactions_ > 0 || begun < gaps_due_ || !writer().has_stale_gaps()) return;
+  if (!deletions_.empty() || begun < gaps_due_ || !writer().has_stale_gaps()) return;
   writer().measure_gaps();
   gaps_due_ = begun + 100 * (Clock::now() - begun);
   if (unsynced_commits_.empty()) checkpoint();  // tells the replica; otherwise one follows soon
 }
 
-void WriterThread::try_begin_repack() {
-  if (compactions_ > 0 || vacuum_.is_repacking()) return;
-  if (stage_ != Stage::none) return;  // or a series of repacks could keep the request from ending
-  vacuum_.begin_repack();
-  post_vacuum_step();
+// ---- Compaction, vacuum and repack
+
+Vacuum::Hooks WriterThread::vacuum_hooks() {
+  return {
+      .checkpoint = [this] { checkpoint(); },
+      .release_reserve = [this] { return reserve_.release(); },
+      .on_corruption =
+          [this](const std::string& finding) {
+            if (!on_corruption_) return;
+            executor_.post([verify = on_corruption_, finding] { verify({.finding = finding}); });
+          }};
 }
 
 void WriterThread::consider_vacuum(Pace pace) {
   const replica::BackendSize size = writer().size();
   has_free_pages_ = std::cmp_greater(unused_bytes(size), options_.checkpoint_bytes);
-  const VacuumPolicy::Facts facts{Clock::now(), pace == Pace::idle, size,
-                                  lacks_reserve_ ? 0 : writer().free_disk_bytes(),
-                                  compactions_ > 0};
-  const std::optional<std::int64_t> kept_bytes = vacuum_policy_.decide(facts);
-  const bool is_stepping = vacuum_state_ == VacuumState::stepping;
-  if (vacuum_policy_.wants_repack(size) || is_repack_due_for_disk(size, facts.free_disk_bytes)) {
-    try_begin_repack();
-  }
-  if (is_stepping) return;
-  if (kept_bytes && stage_ == Stage::none) vacuum_.begin(Vacuum::Trigger::automatic, *kept_bytes);
-  if (kept_bytes || vacuum_.is_repacking() || vacuum_state_ == VacuumState::waiting)
-    post_vacuum_step();
+  const scheduling::Tick tick{
+      {Clock::now(), pace == Pace::idle, size, lacks_reserve_ ? 0 : writer().free_disk_bytes()}};
+  if (vacuum_.note(tick).wants_turn) post_turn();
 }
 
 // Goes through the main thread: only it knows whether the writer thread still accepts work.
-void WriterThread::post_vacuum_step() {
-  if (std::exchange(vacuum_state_, VacuumState::stepping) == VacuumState::stepping) return;
+void WriterThread::post_turn() {
+  if (std::exchange(is_turn_posted_, true)) return;
   executor_.post([this] {
-    thread_.post([this] { vacuum_step(); });
+    thread_.post([this] {
+      is_turn_posted_ = false;
+      take_turn();
+    });
+  });
+}
+
+void WriterThread::take_turn() {
+  if (is_closing_ && deletions_.empty()) return;
+  Vacuum::Actions actions;
+  if (!retry([&] { actions = vacuum_.take_turn(); })) {
+    if (is_closing_) return;
+    return executor_.post([this] {
+      respond({.last = std::numeric_limits<scheduling::RequestNumber>::max(), .begun = {}},
+              Error{Code::data_loss, "the backend is corrupt"});
+    });
+  }
+  executor_.post([this, obstacle = vacuum_.repack_obstacle(), nearly_done = vacuum_.nearly_done(),
+                  response = actions.response,
+                  status = actions.response ? vacuum_.status_of(*actions.response) : Status{}] {
+    repack_obstacle_ = obstacle;
+    if (response) respond(*response, status);
+    defragment_callers_.set_nearly_done(nearly_done);
     defragment_callers_.respond_to_those_without_time();
   });
-}
-
-void WriterThread::vacuum_step() {
-  Result<Vacuum::Next> next = Vacuum::Next::done;
-  const auto step = [&] {
-    next = vacuum_.step();
-    if (next.error().code == Code::resource_exhausted && reserve_.release()) next = vacuum_.step();
-    if (!next || *next == Vacuum::Next::done) {
-      checkpoint();
-      if (stage_ == Stage::required) writer().truncate_write_ahead();
-    } else if (writer().wants_checkpoint_between_slices()) {
-      checkpoint(kCheckpointSpread);
-    }
-  };
-  if (is_closing_) return;
-  if (stage_ == Stage::optional) {
-    vacuum_state_ = VacuumState::off;
-    return;
-  }
-  // A compaction goes first. It frees its space sooner, and the copy would take rows that it drops.
-  if (compactions_ > 0 && vacuum_.waits_for_compaction()) {
-    vacuum_state_ = VacuumState::waiting;
-    return;
-  }
-  if (!retry(step)) {
-    next = is_closing_ ? Error{Code::unavailable, "the server is stopping"}
-                       : Error{Code::data_loss, "the backend is corrupt"};
-  }
-  vacuum_state_ = next && *next == Vacuum::Next::wait ? VacuumState::waiting : VacuumState::off;
-  if (next && *next == Vacuum::Next::step) return post_vacuum_step();
-  executor_.post([this, obstacle = vacuum_.repack_obstacle()] { repack_obstacle_ = obstacle; });
-  if (vacuum_state_ == VacuumState::waiting) return;
-  report_stage(next ? Status{} : next.error());
-}
-
-// During a compaction, a step does nothing. The next one follows the compaction's next slice.
-void WriterThread::optional_repack_step(bool has_time) {
-  if (is_closing_) return;
-  if (!has_time) vacuum_.abandon_optional_repack("the client has too little time, or has left");
-  Status status;
-  const bool is_done = retry([&] {
-    if (!vacuum_.has_optional_repack() || compactions_ > 0) return;
-    status = vacuum_.step_optional_repack();
+  if (actions.slice) return drop_slice(static_cast<std::size_t>(actions.amount));
+  if (!actions.wants_turn) return;
+  retry([&] {
+    if (writer().wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
   });
-  if (!is_done) vacuum_.abandon_optional_repack("writes to the backend have stopped");
-  // The checkpoint tells the replica the new size.
-  if (has_time && !vacuum_.has_optional_repack()) retry([&] { checkpoint(); });
-  report_stage(status);
+  post_turn();
 }
 
-void WriterThread::report_stage(const Status& status) {
-  if (!status && status.error().code == Code::data_loss && on_corruption_ && !is_halted_) {
-    executor_.post(
-        [verify = on_corruption_, status] { verify({.finding = status.error().message}); });
+void WriterThread::drop_slice(std::size_t extra_rows) {
+  ENSURE(!deletions_.empty());
+  mvcc::RowSet& rows = deletions_.front().rows;
+  replica::BackendWritten state;
+  for (std::size_t slices = 1 + extra_rows / kRowsPerSlice;;) {
+    // Delete in file order, so that each page is written once and not once for each row.
+    const std::vector<RowNumber> slice = rows.take_first(kRowsPerSlice);
+    if (!retry_making_space([&] { state = writer().drop(slice); })) return;
+    vacuum_.note_drop(slice);
+    if (--slices == 0 || rows.is_empty() || is_closing_) break;
+    retry([&] {
+      if (writer().wants_checkpoint()) checkpoint();
+    });
   }
-  if (stage_ == Stage::none) return;
-  if (!status) vacuum_.abandon_optional_repack(status.error().message);
-  const bool goes_on = vacuum_.has_optional_repack();
-  const Stage stage = std::exchange(stage_, goes_on ? Stage::optional : Stage::none);
-  const Status result = stage == Stage::optional ? Status{} : status;
-  executor_.post([this, result, goes_on] { finish_stage(result, goes_on); });
+  const bool is_last = rows.is_empty();
+  vacuum_.note(scheduling::Compacted{state.size, is_last});
+  retry([&] {
+    if (writer().wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
+    if (is_last && writer().has_stale_gaps()) writer().measure_gaps();
+    state.size = writer().size();
+    // The next compaction may begin before the next tick.
+    if (is_last) consider_vacuum(Pace::busy);
+  });
+  post_turn();  // first, so that the vacuum gets a slice before the next compaction
+  if (!is_last) return;
+  executor_.post([state, done = std::move(deletions_.front().done)]() mutable { done(state); });
+  deletions_.pop_front();
 }
 
 }  // namespace quorate::backend

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -19,7 +20,6 @@
 #include "server/backend/queues/defragment_callers.h"
 #include "server/backend/start_reserve.h"
 #include "server/backend/vacuum.h"
-#include "server/backend/vacuum_policy.h"
 #include "server/backend_port/backend_port.h"
 #include "server/backend_port/maintenance_port.h"
 
@@ -60,7 +60,7 @@ class WriterThread {
   // See MaintenancePort.
   void defragment(replica::MaintenancePort::HasTime has_time, Callback<void(Status)> done);
   [[nodiscard]] const std::string& repack_obstacle() const { return repack_obstacle_; }
-  [[nodiscard]] bool is_defragmenting() const { return defragment_callers_.size() > 0; }
+  [[nodiscard]] bool is_defragmenting() const { return defragment_callers_.has_open_request(); }
   void tick();  // call about once a second
 
   // See Backend.
@@ -77,13 +77,13 @@ class WriterThread {
     std::vector<WriteCallback> callbacks;
     bool is_posted = false;  // commit_queue() will take them
   };
-  struct Deletion;
-  enum class VacuumState : std::uint8_t { off, stepping, waiting };
-  using Stage = DefragmentStage;
+  struct Deletion {
+    mvcc::RowSet rows;
+    WriteCallback done;
+  };
 
   void post_queue();
-  void continue_defragment(bool has_met_run);
-  void finish_stage(const Status& status, bool has_optional_repack);
+  void respond(const scheduling::Response& response, const Status& status);
 
   // ---- The writer's side
   [[nodiscard]] BackendWriter& writer() { return file_.writer(); }
@@ -94,7 +94,7 @@ class WriterThread {
   void halt(const SqliteError& error);
   void pause_before_retry(const SqliteError& error, int failures);
   void commit_queue();
-  [[nodiscard]] bool commit(Queue part);
+  [[nodiscard]] bool commit(Queue part, std::size_t bytes);
   void checkpoint(std::chrono::nanoseconds timeout = {});
   void do_housekeeping(Pace pace);
   void check_rows(Pace pace);
@@ -103,14 +103,12 @@ class WriterThread {
   void note_lack_of_space();
   void secure_checkpoint(std::size_t added_bytes);
   void warn_of_long_reader();
-  void drop_slice(Deletion job);
-  void consider_vacuum(Pace pace);
-  void try_begin_repack();
   void refresh_gaps();
-  void post_vacuum_step();
-  void vacuum_step();
-  void optional_repack_step(bool has_time);
-  void report_stage(const Status& status);
+  [[nodiscard]] Vacuum::Hooks vacuum_hooks();
+  void consider_vacuum(Pace pace);
+  void post_turn();
+  void take_turn();
+  void drop_slice(std::size_t extra_rows);
 
   Executor& executor_;
   Log log_;
@@ -121,12 +119,9 @@ class WriterThread {
 
   // ---- The writer's side
   bool is_halted_ = false;
-  VacuumPolicy vacuum_policy_;
-  Vacuum vacuum_{file_, log_};
-  VacuumState vacuum_state_ = VacuumState::off;
-  Stage stage_ = Stage::none;
-  int compactions_ = 0;                             // under way
-  std::size_t added_rows_ = 0;                      // since a compaction's last slice
+  Vacuum vacuum_;
+  bool is_turn_posted_ = false;
+  std::deque<Deletion> deletions_;                  // the compactions under way, oldest first
   std::chrono::steady_clock::time_point gaps_due_;  // when housekeeping may measure them again
   // The durations of the commits since the last checkpoint, and the ticks since the first of them.
   std::vector<std::chrono::nanoseconds> unsynced_commits_;
@@ -152,8 +147,6 @@ class WriterThread {
   std::function<void()> on_hidden_limit_;
   DurationCallback on_defragmented_;
   DefragmentCallers defragment_callers_;
-  // Set while the writer works for those callers. It reports back through finish_stage().
-  std::optional<std::chrono::steady_clock::time_point> defragment_begun_;
   std::string repack_obstacle_;
   bool is_housekeeping_ = false;  // do_housekeeping() is posted or running
   int idle_ticks_ = 0;

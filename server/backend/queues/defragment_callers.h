@@ -1,7 +1,4 @@
-// The clients that wait for a requested defragmentation, and the stage that each waits for.
-//
-// A caller that comes during the required stage waits for the next one: it may have freed more
-// pages since. That stage interrupts the optional repack, which all callers then share.
+// The clients that wait for a requested defragmentation.
 #pragma once
 
 #include <algorithm>
@@ -15,45 +12,37 @@
 
 namespace quorate::backend {
 
-enum class DefragmentStage : std::uint8_t { none, required, optional };
-
 // Thread: main.
 class DefragmentCallers {
  public:
-  using Stage = DefragmentStage;
+  using RequestNumber = std::uint64_t;  // ascending from 1
   using HasTime = replica::MaintenancePort::HasTime;
 
   [[nodiscard]] std::size_t size() const { return callers_.size(); }
-  void add(HasTime has_time, Callback<void(Status)> done) {
-    callers_.push_back({std::move(has_time), std::move(done)});
+  // A request may go on after its caller has got the response.
+  [[nodiscard]] bool has_open_request() const { return ended_ < last_; }
+
+  [[nodiscard]] RequestNumber add(HasTime has_time, Callback<void(Status)> done) {
+    callers_.push_back({++last_, std::move(has_time), std::move(done)});
+    return last_;
   }
-  // Moves the callers of one stage to another. False if there are none.
-  bool advance(Stage from, Stage to) {
-    bool has_any = false;
-    for (Caller& caller : callers_) {
-      if (caller.stage != from) continue;
-      caller.stage = to;
-      has_any = true;
-    }
-    return has_any;
-  }
-  // True if any caller can still wait for the optional repack.
-  [[nodiscard]] bool has_time() {
-    return std::ranges::any_of(callers_, [](Caller& caller) { return caller.has_time(); });
+  // Ends this request, and all earlier ones.
+  void respond(RequestNumber last, const Status& status) {
+    ended_ = std::min(last, last_);
+    respond_if([last](Caller& each) { return each.id <= last; }, status);
   }
 
-  void respond(Stage stage, const Status& status) {
-    respond_if([stage](Caller& caller) { return caller.stage == stage; }, status);
-  }
+  // See Scheduler::nearly_done().
+  void set_nearly_done(RequestNumber last) { nearly_done_ = last; }
   void respond_to_those_without_time() {
-    respond_if([](Caller& each) { return each.stage == Stage::optional && !each.has_time(); }, {});
+    respond_if([this](Caller& each) { return each.id <= nearly_done_ && !each.has_time(); }, {});
   }
 
  private:
   struct Caller {
+    RequestNumber id;
     HasTime has_time;
     Callback<void(Status)> done;
-    Stage stage = Stage::none;
   };
 
   // The callbacks run last, because one may add a caller.
@@ -66,6 +55,9 @@ class DefragmentCallers {
   }
 
   std::vector<Caller> callers_;
+  RequestNumber last_ = 0;
+  RequestNumber nearly_done_ = 0;
+  RequestNumber ended_ = 0;
 };
 
 }  // namespace quorate::backend

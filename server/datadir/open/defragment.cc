@@ -17,6 +17,19 @@
 namespace quorate::datadir {
 namespace {
 
+// Ensures: the backend is durable.
+Status repack_file(backend::BackendFile& file, const Log& log) {
+  const auto warn = [&log](const std::string& finding) {
+    log.warn("the backend may be corrupt", {{"error", finding}});
+  };
+  backend::Vacuum vacuum{file, log, {.on_corruption = warn}};
+  vacuum.request(1);
+  for (;;) {
+    if (const auto response = vacuum.take_turn().response) return vacuum.status_of(*response);
+    if (file.writer().wants_checkpoint_between_slices()) (void)file.writer().checkpoint();
+  }
+}
+
 // Requires: the backend is durable.
 Status erase_old_entries(const Layout& place, ExclusiveLock& lock,
                          const backend::SnapshotMeta& meta) {
@@ -60,22 +73,7 @@ Status defragment(const Layout& place, const Log& log) {
     options.path = place.backend.string();
     const backend::StartReserve reserve{place.backend};
     backend::BackendFile file{options};
-    backend::Vacuum vacuum{file, log};
-    vacuum.begin(backend::Vacuum::Trigger::request);
-    auto next = vacuum.step();
-    for (; next && *next != backend::Vacuum::Next::done; next = vacuum.step()) {
-      if (file.writer().wants_checkpoint_between_slices()) (void)file.writer().checkpoint();
-    }
-    (void)file.writer().checkpoint();
-    file.writer().truncate_write_ahead();
-    if (!next) return next.error();
-    while (vacuum.has_optional_repack()) {
-      if (const Status copied = vacuum.step_optional_repack(); !copied) {
-        log.warn("the backend may be corrupt", {{"error", copied.error().message}});
-      }
-    }
-    (void)file.writer().checkpoint();  // makes the rename durable
-    file.writer().truncate_write_ahead();
+    if (Status repacked = repack_file(file, log); !repacked) return repacked;
     const backend::SnapshotMeta meta = backend::meta_of(file.writer().database());
     wal::log_erasure(log, erase_old_entries(place, **lock, meta));
     return {};

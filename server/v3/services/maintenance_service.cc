@@ -38,8 +38,8 @@ void change_alarm(Services& services, const CallPtr& call,
           });
 }
 
-// The last quarter of the client's timeout is left for the step under way, and for the response.
-bool has_time_for_optional_repack(const Call& call) {
+// The last quarter of the client's timeout is left for the response.
+bool has_time_to_wait(const Call& call) {
   if (!call.is_open()) return false;
   const CallContext& context = call.context();
   return !context.timeout ||
@@ -105,7 +105,7 @@ void maintenance_defragment(Services& services, const CallPtr& call, std::string
   if (!parse_or_fail(message, *call, request)) return;
   if (!permit(services, *call, auth::Action::defragment)) return;
   const auto defragment = [&services, call] {
-    const auto has_time = [call] { return has_time_for_optional_repack(*call); };
+    const auto has_time = [call] { return has_time_to_wait(*call); };
     services.maintenance.defragment(has_time, [call](Status status) {
       if (!status) return call->fail(status.error());
       call->send(Reply{etcdserverpb::DefragmentResponse{}});

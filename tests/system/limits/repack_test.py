@@ -17,6 +17,7 @@ from support.waiting import WAIT_SECONDS, Wrong, wait_for
 QUOTA = 8 * MEGABYTE
 REWROTE = "rewrote the backend"
 NO_REPACK = "defragment did not repack"
+ERASED = "defragment removed the bytes of compacted values"
 VALUE = b64("v" * 360)  # ten rows fill a page
 KEYS_PER_MEGABYTE = 2560
 
@@ -86,7 +87,7 @@ class RepackTest(SmallDiskCase):
         self.assertNotIn("repack_obstacle", member.ask("inspect/overview", {}))
         wait_for("the copy is gone", lambda: not os.path.exists(member.backend + "-vacuum"))
 
-    def test_an_optional_repack_gives_way_to_an_open_shell(self):
+    def test_a_repack_that_frees_little_gives_way_to_an_open_shell(self):
         member = self.single()
         write(member, range(KEYS_PER_MEGABYTE))
         with member.open_shell("SELECT count(*) FROM revisions;"):
@@ -96,7 +97,7 @@ class RepackTest(SmallDiskCase):
         member.await_line(REWROTE)
         self.assertEqual(member.log().count(REWROTE), 1)
 
-    def test_an_optional_repack_leaves_the_reserve_alone(self):
+    def test_a_repack_that_frees_little_leaves_the_reserve_alone(self):
         member = self.on_disk("a", 64, f"--wal-segment-bytes={MEGABYTE}")
         member.forms([member])
         write(member.start(), range(2 * KEYS_PER_MEGABYTE))
@@ -104,7 +105,7 @@ class RepackTest(SmallDiskCase):
         defrag(member)
         self.check_gives_up(member, "reserve")
 
-    def test_an_optional_repack_ends_before_the_clients_deadline(self):
+    def test_a_repack_that_frees_little_goes_on_after_the_response(self):
         """Each slice of the copy waits 0.5 s for its fsync, so the repack needs over 8 s."""
         if not is_strace_allowed():
             self.skipTest("strace cannot trace here")
@@ -114,13 +115,15 @@ class RepackTest(SmallDiskCase):
         member.start(through=[*strace("500ms"), "-D", "--seccomp-bpf", "-o", os.devnull,
                               "-P", member.backend + "-vacuum"])
         run_ctl(endpoints(member), "defrag", "--command-timeout=8s", status=0)
-        self.check_gives_up(member, "too little time")
+        self.assertNotIn(REWROTE, member.log())
+        member.await_line(ERASED)
         gateway = member.new_connection()
         self.addCleanup(gateway.close)
         gateway.request("POST", "/v3/maintenance/defragment", "{}", {"Grpc-Timeout": "8S"})
         self.assertEqual(gateway.getresponse().status, 200)
-        member.await_line(NO_REPACK, 2)
-        self.check_gives_up(member, "too little time")
+        self.assertEqual(member.log().count(REWROTE), 1)
+        member.await_line(ERASED, 2)
+        self.assertNotIn(NO_REPACK, member.log())
 
     def test_a_hard_link_is_no_obstacle(self):
         member = self.single()

@@ -169,10 +169,10 @@ TEST_CASE("a caller that comes during a run gets back the pages that it has free
   f.wait_for([&] { return f.times == 3; });
 }
 
-TEST_CASE("each caller waits for the optional repack only as long as it has time") {
+TEST_CASE("a repack that frees little goes on after its callers have run out of time") {
   const TempDir dir;
   DefragmentFixture f{dir};
-  f.put(1, 20'000);
+  f.put(1, 40'000);
   std::filesystem::create_hard_link(f.path, dir.file("before.db"));
   const auto has_copy = [&] { return std::filesystem::exists(f.path + "-vacuum"); };
   const auto is_replaced = [&] {
@@ -194,10 +194,28 @@ TEST_CASE("each caller waits for the optional repack only as long as it has time
   }
   f.wait_for([&] { return first.has_value(); });
   CHECK(first->has_value());
-  CHECK(is_replaced() == has_time);
+  CHECK(f.file.is_defragmenting() == !has_time);
+  f.wait_for([&] { return !f.file.is_defragmenting(); });
+  CHECK(is_replaced());
   CHECK_FALSE(has_copy());
-  CHECK_FALSE(f.file.is_defragmenting());
   CHECK(f.file.repack_obstacle().empty());
+}
+
+TEST_CASE("a caller without time gets no success before the free pages have returned") {
+  const TempDir dir;
+  DefragmentFixture f{dir};
+  f.put(1, 40'000);
+  f.drop(1, 4000);
+  std::optional<std::int64_t> bytes;
+  f.file.defragment([] { return false; },
+                    [&](const Status& status) {
+                      CHECK(status.has_value());
+                      CHECK(f.file.is_defragmenting());
+                      bytes = f.bytes_on_disk();
+                    });
+  const std::int64_t used_bytes = f.file.size().used_bytes;
+  f.wait_for([&] { return bytes.has_value(); });
+  CHECK(*bytes < used_bytes + used_bytes / 50);
 }
 
 TEST_CASE("closing during a defragmentation loses nothing") {

@@ -41,9 +41,9 @@ struct GapFixture {
     file.writer().measure_gaps();
     const replica::BackendSize before = file.writer().size();
     REQUIRE(replica::is_repack_worthwhile(before.used_bytes, before.gap_bytes));
-    Vacuum vacuum{file, Log{}};
-    vacuum.begin(Vacuum::Trigger::request);
-    while (*vacuum.step() == Vacuum::Next::step) {
+    Vacuum vacuum{file, Log{}, {}};
+    vacuum.request(1);
+    while (vacuum.take_turn().wants_turn) {
     }
     const std::int64_t freed_bytes = before.used_bytes - file.writer().size().used_bytes;
     CHECK(freed_bytes > 0);

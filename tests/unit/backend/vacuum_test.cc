@@ -21,12 +21,44 @@ using namespace quorate::backend::testing;
 
 namespace {
 
-Result<Vacuum::Next> run_steps(Vacuum& vacuum) {
-  for (;;) {
-    auto next = vacuum.step();
-    if (!next || *next != Vacuum::Next::step) return next;
+enum class Next : std::uint8_t { step, wait, done };
+
+// Takes the place of the writer thread.
+class DrivenVacuum : public Vacuum {
+ public:
+  explicit DrivenVacuum(BackendFile& file, std::chrono::hours grace_period = {})
+      : Vacuum{file, Log{}, {}, -1, grace_period}, writer_file_{file} {}
+
+  void begin_request() { request(++requests_); }
+  void begin_automatic() {
+    note(scheduling::Tick{{.now = std::chrono::steady_clock::now(),
+                           .is_idle = true,
+                           .size = writer_file_.writer().size(),
+                           .free_disk_bytes = std::uint64_t{1} << 40}});
   }
-}
+  void compact(std::int64_t first, std::int64_t last) {
+    note_compaction(set_of(first, last));
+    REQUIRE(take_turn().slice == scheduling::Slice::compact);
+    note(scheduling::Compacted{writer_file_.writer().size(), true});
+  }
+  // `done`: a request has ended. `wait`: nothing happens before the next tick.
+  Result<Next> step() {
+    const Actions actions = take_turn();
+    if (!actions.response) return actions.wants_turn ? Next::step : Next::wait;
+    if (const Status status = status_of(*actions.response); !status) return status.error();
+    return Next::done;
+  }
+  Result<Next> run() {
+    for (;;) {
+      auto next = step();
+      if (!next || *next != Next::step) return next;
+    }
+  }
+
+ private:
+  BackendFile& writer_file_;
+  scheduling::RequestNumber requests_ = 0;
+};
 
 // The rows 3001 to 4000 take 10 MB, and 30 MB are free. A copy needs three slices.
 struct VacuumFixture {
@@ -40,15 +72,14 @@ struct VacuumFixture {
     file.writer().drop(backend::testing::numbers_of(first, last));
     vacuum.note_drop(backend::testing::numbers_of(first, last));
   }
-  void begin_copy(Vacuum::Trigger trigger = Vacuum::Trigger::request) {
-    vacuum.begin(trigger);
-    REQUIRE(*vacuum.step() == Vacuum::Next::step);
+  void begin_copy() {
+    vacuum.begin_request();
+    REQUIRE(*vacuum.step() == Next::step);
     REQUIRE(has_copy());
   }
-  Result<Vacuum::Next> run() { return run_steps(vacuum); }
-  void check_finishes() {
-    REQUIRE(*run() == Vacuum::Next::done);
-    file.writer().checkpoint();
+  Result<Next> run() { return vacuum.run(); }
+  void check_finishes(Next last = Next::done) {
+    REQUIRE(*run() == last);
     CHECK(std::filesystem::file_size(path) < 12'000'000);
     CHECK_FALSE(has_copy());
     CHECK(verify().outcome == Verification::Outcome::intact);
@@ -70,7 +101,7 @@ struct VacuumFixture {
                      before_rename();
                      rename();
                    }};
-  Vacuum vacuum{file, Log{}, std::chrono::seconds{0}};
+  DrivenVacuum vacuum{file};
   ino_t first_inode = status().st_ino;
 };
 
@@ -89,39 +120,39 @@ struct SparseFixture {
     file.writer().drop(rows);
     vacuum.note_drop(rows);
   }
-  Result<Vacuum::Next> request() {
-    vacuum.begin(Vacuum::Trigger::request);
-    return run_steps(vacuum);
+  Result<Next> request() {
+    vacuum.begin_request();
+    return vacuum.run();
   }
   std::int64_t used_bytes() { return file.writer().size().used_bytes; }
 
   TempDir dir;
   BackendFile file{options_for(dir.file("table.db"))};
-  Vacuum vacuum{file, Log{}, std::chrono::seconds{0}};
+  DrivenVacuum vacuum{file};
   std::int64_t sparse_bytes = 0;
 };
 
 }  // namespace
 
 TEST_CASE_FIXTURE(SparseFixture, "a request repacks sparse pages, and leaves packed ones alone") {
-  CHECK(*request() == Vacuum::Next::done);
+  CHECK(*request() == Next::done);
   CHECK(used_bytes() < sparse_bytes / 2);
   const Database snapshot{file.path(), Database::Access::scan};
-  CHECK(*request() == Vacuum::Next::done);
+  CHECK(*request() == Next::done);
 }
 
-TEST_CASE_FIXTURE(VacuumFixture, "a repack for gaps below the threshold is optional") {
-  vacuum.begin(Vacuum::Trigger::request);
+TEST_CASE_FIXTURE(VacuumFixture, "a repack that frees little ends at an obstacle") {
+  vacuum.begin_request();
   check_finishes();
   write_rows(file.writer(), 4001, 1000, 2, std::string(200, 'v'));
   for (std::int64_t row = 4001; row < 5000; row += 2) drop(row, row);
   first_inode = status().st_ino;
-  vacuum.begin(Vacuum::Trigger::request);
+  vacuum.begin_request();
   REQUIRE(file.writer().size().gap_bytes > 64 << 10);
-  check_finishes();
-  CHECK_FALSE(is_replaced());
-  REQUIRE(vacuum.step_optional_repack().has_value());
-  REQUIRE(has_copy());
+  const auto step_until_copy = [&] {
+    while (!has_copy()) REQUIRE(*vacuum.step() == Next::step);
+  };
+  step_until_copy();
   std::optional<Database> other;
   int compactions = 0;
   SUBCASE("no obstacle") {}
@@ -138,14 +169,14 @@ TEST_CASE_FIXTURE(VacuumFixture, "a repack for gaps below the threshold is optio
     compactions = 2;
   }
   for (int n = 0; n < compactions; ++n) {
-    vacuum.note_compaction(set_of(3001, 3500));
+    step_until_copy();
+    vacuum.compact(3001, 3500);
     REQUIRE_FALSE(has_copy());
-    if (vacuum.has_optional_repack()) REQUIRE(vacuum.step_optional_repack().has_value());
   }
-  while (vacuum.has_optional_repack()) REQUIRE(vacuum.step_optional_repack().has_value());
+  CHECK(*run() == Next::done);
+  CHECK(*vacuum.step() == Next::wait);
   CHECK(is_replaced() == (!other && compactions < 2));
   CHECK_FALSE(has_copy());
-  CHECK_FALSE(vacuum.is_repacking());
   CHECK(vacuum.repack_obstacle().empty());
 }
 
@@ -153,15 +184,14 @@ TEST_CASE_FIXTURE(VacuumFixture, "a requested repack that a compaction cancels b
   write_rows(file.writer(), 4001, 10'000, 2, std::string(200, 'v'));
   for (std::int64_t row = 4001; row < 14'000; row += 20) drop(row, row + 9);
   begin_copy();
-  REQUIRE(vacuum.is_repacking());
-  vacuum.note_compaction(set_of(3001, 3500));
+  vacuum.compact(3001, 3500);
   CHECK_FALSE(has_copy());
-  CHECK(vacuum.waits_for_compaction());
-  REQUIRE(*vacuum.step() == Vacuum::Next::step);
+  REQUIRE(*vacuum.step() == Next::step);
   CHECK(has_copy());
-  vacuum.note_compaction(set_of(3001, 3500));
-  CHECK_FALSE(vacuum.is_repacking());
-  CHECK_FALSE(vacuum.has_optional_repack());
+  vacuum.compact(3001, 3500);
+  CHECK(*run() == Next::done);
+  CHECK(*run() == Next::wait);
+  CHECK_FALSE(is_replaced());
 }
 
 TEST_CASE_FIXTURE(SparseFixture, "a request waits for a snapshot, but not for another program") {
@@ -170,31 +200,31 @@ TEST_CASE_FIXTURE(SparseFixture, "a request waits for a snapshot, but not for an
   SUBCASE("a snapshot") {
     other.emplace(file.path(), Database::Access::scan);
     reason = "a snapshot or a verification is reading the file";
-    CHECK(*request() == Vacuum::Next::wait);
+    CHECK(*request() == Next::wait);
   }
   SUBCASE("a program without a lock") {
     other.emplace(file.path(), Database::Access::write);
     reason = kFileInUse;
-    CHECK(*request() == Vacuum::Next::done);
+    CHECK(*request() == Next::done);
   }
   CHECK(vacuum.repack_obstacle() == reason);
-  CHECK(*run_steps(vacuum) == Vacuum::Next::wait);
+  CHECK(*vacuum.run() == Next::wait);
   drop_of_five({1});  // leaves gaps in a copy that waits
   other.reset();
-  CHECK(*request() == Vacuum::Next::done);
+  CHECK(*request() == Next::done);
   CHECK(used_bytes() < sparse_bytes / 4);
   CHECK(vacuum.repack_obstacle().empty());
 }
 
 TEST_CASE_FIXTURE(SparseFixture, "a request waits for a short snapshot") {
-  Vacuum patient{file, Log{}, std::chrono::hours{1}};
-  patient.begin(Vacuum::Trigger::request);
+  DrivenVacuum patient{file, std::chrono::hours{1}};
+  patient.begin_request();
   {
     const Database snapshot{file.path(), Database::Access::scan};
-    for (int steps = 0; steps < 10; ++steps) REQUIRE(*patient.step() == Vacuum::Next::step);
+    for (int steps = 0; steps < 10; ++steps) REQUIRE(*patient.step() == Next::step);
     CHECK(patient.repack_obstacle().empty());
   }
-  CHECK(*run_steps(patient) == Vacuum::Next::done);
+  CHECK(*patient.run() == Next::done);
   CHECK(used_bytes() < sparse_bytes / 2);
 }
 
@@ -203,11 +233,11 @@ TEST_CASE_FIXTURE(VacuumFixture, "a request waits while a snapshot keeps the fil
     Database snapshot{path, Database::Access::scan};
     const Transaction reading{snapshot};
     (void)snapshot.number("SELECT max(row) FROM revisions");
-    vacuum.begin(Vacuum::Trigger::request);
-    CHECK(*run() == Vacuum::Next::wait);
-    CHECK(*run() == Vacuum::Next::wait);
+    vacuum.begin_request();
+    CHECK(*run() == Next::wait);
+    CHECK(*run() == Next::wait);
   }
-  CHECK(*run() == Vacuum::Next::done);
+  CHECK(*run() == Next::done);
   CHECK(status().st_size < 12'000'000);
 }
 
@@ -215,7 +245,7 @@ TEST_CASE_FIXTURE(VacuumFixture, "a copy catches up with writes that exceed its 
   begin_copy();
   for (std::int64_t first = 4001; first < 6000 && has_copy(); first += 500) {
     write_rows(file.writer(), first, 500, 2, std::string(10'000, 'v'));
-    vacuum.note_write(5'000'000);
+    vacuum.note(scheduling::Written{file.writer().size(), 5'000'000, 500});
     REQUIRE(vacuum.step().has_value());
   }
   CHECK(is_replaced());
@@ -295,7 +325,7 @@ TEST_CASE_FIXTURE(VacuumFixture, "a copy that has changed on the disk replaces n
     REQUIRE(write_all_at(copy.get(), 2'000'000, "?"));
   }
   SUBCASE("in a pointer map") {
-    REQUIRE(*vacuum.step() == Vacuum::Next::step);
+    REQUIRE(*vacuum.step() == Next::step);
     REQUIRE(write_all_at(copy.get(), 4096 + 3504, "?"));
     drop(3001, 3100);  // SQLite reads the map, and writes it again
   }
@@ -330,7 +360,7 @@ TEST_CASE_FIXTURE(VacuumFixture, "an automatic vacuum copies only if that writes
   bool copies = true;
   SUBCASE("the live rows lie at the end") {}
   SUBCASE("the end is free") {
-    vacuum.begin(Vacuum::Trigger::request);
+    vacuum.begin_request();
     check_finishes();
     first_inode = status().st_ino;
     write_rows(file.writer(), 4001, 3000, 2, std::string(10'000, 'v'));
@@ -338,14 +368,14 @@ TEST_CASE_FIXTURE(VacuumFixture, "an automatic vacuum copies only if that writes
     drop(4001, 7000);
     copies = false;
   }
-  vacuum.begin(Vacuum::Trigger::automatic);
-  check_finishes();
+  vacuum.begin_automatic();
+  check_finishes(Next::wait);
   CHECK(is_replaced() == copies);
 }
 
 TEST_CASE_FIXTURE(VacuumFixture, "a file without a manifest shrinks in place") {
   void_manifest(database());
-  vacuum.begin(Vacuum::Trigger::request);
+  vacuum.begin_request();
   check_finishes();
   CHECK_FALSE(is_replaced());
 }
@@ -377,14 +407,15 @@ TEST_CASE_FIXTURE(VacuumFixture, "only a file's owner can know that nobody else 
 }
 
 TEST_CASE_FIXTURE(VacuumFixture, "an automatic vacuum waits for a snapshot, and keeps its copy") {
-  begin_copy(Vacuum::Trigger::automatic);
+  vacuum.begin_automatic();
+  while (!has_copy()) REQUIRE(*vacuum.step() == Next::step);
   {
     const Database snapshot{path, Database::Access::scan};
-    CHECK(*run() == Vacuum::Next::wait);
+    CHECK(*run() == Next::wait);
     CHECK(has_copy());
     write_rows(file.writer(), 4001, 1, 2);
   }
-  check_finishes();
+  check_finishes(Next::wait);
   CHECK(is_replaced());
   CHECK(all_rows(file.writer()).size() == 1001);
 }

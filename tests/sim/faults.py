@@ -1,6 +1,7 @@
 #!/usr/bin/python3 -B
 """Plants a fault in the server's core, and expects the simulation to find it; then the next one.
 The faults whose names begin with "explorer:" are for the explorer, which must also replay each.
+Those that begin with "scheduler:" are for sim_size.
 
     faults.py [--only WORD] [--seeds N]
 
@@ -256,6 +257,20 @@ FAULTS = [
           "if (scan.position < context_.ring.oldest()) return read_history(scan);", ""),
 ]
 
+SCHEDULER = "server/backend/space_scheduler.cc"
+FAULTS += [
+    Fault("scheduler: a vacuum on a low disk starves a compaction", SCHEDULER,
+          "if (compactions_ > 0 && last_slice_ != Slice::compact) return compact();", ""),
+    Fault("scheduler: a request keeps a copy with bytes of compacted values", SCHEDULER,
+          "facts.copy_has_dropped || !is_copying()", "!is_copying()"),
+    Fault("scheduler: a request shares a repack that began before its compaction", SCHEDULER,
+          "!queued_ || installed.has_dropped", "!queued_"),
+    Fault("scheduler: a repack that frees little uses the reserve", SCHEDULER,
+          "(needed, facts.unreserved_bytes)", "(needed, facts.free_disk_bytes)"),
+    Fault("scheduler: a tick does not wake a request that has waited for a snapshot", SCHEDULER,
+          "goal_ || is_repack_due_ || request_;", "goal_.has_value();"),
+]
+
 
 def also_explored(name, bounds):
     return replace(next(fault for fault in FAULTS if fault.name == name), bounds=bounds)
@@ -371,6 +386,8 @@ def failure_in(finished):
 
 
 def simulate(fault, seeds):
+    if fault.file == SCHEDULER:
+        return failure_in(run(build("tests/sim/size_sim_test"), "--seeds", str(seeds)))
     simulation = build("tests/sim/sim_test")
     for kind in (["--join"],) if "/join/" in fault.file else ([], ["--raft"]):
         if failure := failure_in(run(simulation, *kind, "--seeds", str(seeds), "--to-failure")):

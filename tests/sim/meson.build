@@ -149,10 +149,15 @@ test(
   kwargs : schedule.get('sim_uploads', {}),
 )
 
-# Compaction by size, under bursts, deletes and changes of the leader.
+# Compaction by size, under bursts, deletes and changes of the leader. The scheduler of compaction,
+# vacuum and repack, beside readers and a disk that fills.
 test(
   'sim_size',
-  executable('size_sim_test', 'size_main.cc', cpp_args : warm_args, dependencies : replica_dep),
+  executable(
+    'size_sim_test', 'size_main.cc', 'size_maintenance.cc',
+    cpp_args : warm_args,
+    dependencies : [backend_dep, replica_dep],
+  ),
   args : sim_is_slow ? ['--seeds', '2'] : [],
   suite : 'quick',
   timeout : 120,

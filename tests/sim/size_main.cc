@@ -2,6 +2,8 @@
 // and of the cluster. Writes go on between a measurement and its compaction. A leader may fall at
 // any step, and its compaction may be lost, or arrive after its successor's. In the later
 // phases, the memory or the disk runs out before the quota, and another program fills the disk.
+//
+// Each seed also runs size_maintenance.cc, which has the backend's scheduler.
 #include <algorithm>
 #include <deque>
 #include <map>
@@ -14,6 +16,7 @@
 #include "common/rng.h"
 #include "server/replica/storage/history_walk.h"
 #include "tests/sim/seed_loop.h"
+#include "tests/sim/size_maintenance.h"
 
 namespace quorate::sim {
 namespace {
@@ -324,6 +327,7 @@ class World {
 
 int main(int argc, char** argv) {
   return quorate::sim::run_seeds(argc, argv, 12, [](std::uint64_t seed, bool traces) {
+    quorate::sim::simulate_maintenance(seed, traces);
     quorate::sim::World{seed, traces}.run();
   });
 }

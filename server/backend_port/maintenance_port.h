@@ -29,7 +29,7 @@ class SnapshotStream {
 
 class MaintenancePort {
  public:
-  // True while a caller of defragment() has time for an optional repack. Thread: main.
+  // True while a caller of defragment() has time to wait for its end. Thread: main.
   using HasTime = std::function<bool()>;
 
   virtual ~MaintenancePort() = default;
@@ -38,9 +38,9 @@ class MaintenancePort {
   // work. Calls back on the main thread once the space is back, and the replica knows the new size.
   // Waits for snapshots without a time limit. Any other obstacle only puts the repack off.
   //
-  // A repack that frees little (repack_rule.h) only removes the bytes of compacted values. It comes
-  // last and is optional: at any obstacle, or once `has_time` is false, the call succeeds without
-  // it.
+  // Once less than 2% remains to be freed (repack_rule.h), the call also succeeds as soon as
+  // `has_time` is false. The repack then goes on. A repack that frees so little only removes the
+  // bytes of compacted values, and ends at any obstacle.
   virtual void defragment(HasTime has_time, Callback<void(Status)> done) = 0;
   // What prevents a repack that was due or requested. Empty if nothing does.
   [[nodiscard]] virtual std::string repack_obstacle() const { return {}; }

@@ -41,10 +41,11 @@ class DrivenVacuum : public Vacuum {
     REQUIRE(take_turn().slice == scheduling::Slice::compact);
     note(scheduling::Compacted{writer_file_.writer().size(), true});
   }
-  // `done`: a request has ended. `wait`: nothing happens before the next tick.
+  // `done`: the last request has ended. `wait`: nothing happens before the next tick.
   Result<Next> step() {
     const Actions actions = take_turn();
     if (!actions.response) return actions.wants_turn ? Next::step : Next::wait;
+    if (actions.response->last < requests_) return Next::step;
     if (const Status status = status_of(*actions.response); !status) return status.error();
     return Next::done;
   }

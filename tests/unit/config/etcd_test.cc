@@ -56,6 +56,8 @@ const std::map<std::string, std::string> kOtherDefaults{
     {"experimental-watch-progress-notify-interval", "10m0s"},
     {"experimental-backend-bbolt-freelist-type", "map"},
     {"experimental-compaction-batch-limit", "0"},
+    {"auto-compaction-mode", ""},  // without both, the server compacts by size
+    {"auto-compaction-retention", ""},
     {"proxy", ""},
     {"proxy-failure-wait", ""},
     {"proxy-refresh-interval", ""},

@@ -1,4 +1,4 @@
-// Alarms block writes to the cluster until an operator clears them. They are replicated, so every
+// Alarms block writes to the cluster until somebody disarms them. They are replicated, so every
 // member knows the alarms of all members.
 //
 // Stored with etcdserverpb.AlarmMember as the key and nothing as the value, as in etcd's files.

@@ -168,6 +168,15 @@ bool Quota::compacts_by_size() const {
          !is_far_over_quota();
 }
 
+// Writes in flight do not count against the quota, but they must not carry the store a quarter over
+// it, where the default stops compacting. So each member may risk an eighth of that distance.
+bool Quota::is_burst(std::size_t flying_bytes) const {
+  const std::int64_t quota = core_.config.quota_bytes;
+  if (quota < 0 || std::cmp_less(flying_bytes, quota / 32)) return false;
+  return core_.config.is_compaction_default && compacts_by_size() &&
+         std::cmp_greater(flying_bytes, (quota - v3_bytes()) / 8 + quota / 32);
+}
+
 void Quota::tick() {
   if (is_learner() && !has_space_for(1)) warn_as_learner();
 }
@@ -219,7 +228,9 @@ bool Quota::must_wait(std::uint64_t cost) const {
   if (cost == 0) return false;
   const bool awaits_compaction = !has_space_for(cost) && compacts_by_size();
   if (awaits_compaction && is_learner() && is_far_over_quota()) return false;
-  return (is_awaited() || awaits_compaction || disk_space_ / kCopiesOnDisk < cost) && !has_alarm();
+  return (is_awaited() || awaits_compaction || disk_space_ / kCopiesOnDisk < cost ||
+          is_burst(core_.proposer.pending_bytes())) &&
+         !has_alarm();
 }
 
 bool Quota::is_pressing() const {
@@ -236,6 +247,10 @@ void Quota::hold(OwnProposal proposal, std::uint64_t cost) {
 std::vector<OwnProposal> Quota::release(Deadline now) {
   if (has_alarm()) refuse_waiting(0);
   std::vector<OwnProposal> released;
+  std::size_t flying_bytes = core_.proposer.pending_bytes();
+  for (const Waiting& each : waiting_) {
+    flying_bytes -= std::min(flying_bytes, each.proposal.proposal.data.size());
+  }
   while (is_awaited()) {
     if (auto passing = take_passing()) {
       released.push_back(*std::move(passing));
@@ -247,8 +262,10 @@ std::vector<OwnProposal> Quota::release(Deadline now) {
       refuse_waiting(first.cost);
       break;
     }
-    const bool fits = (first.is_admitted || has_space_for(cost)) && take_disk_space_for(first);
+    const bool fits = (first.is_admitted || has_space_for(cost)) && !is_burst(flying_bytes) &&
+                      take_disk_space_for(first);
     if (!fits && !first.proposal.deadline.has_come(now)) break;
+    if (fits) flying_bytes += first.proposal.proposal.data.size();
     released.push_back(std::move(first.proposal));
     waiting_.pop_front();
   }

@@ -64,6 +64,9 @@ class Quota {
   // The last SizeDecision::is_mostly_live, while this member measures its history.
   [[nodiscard]] bool is_mostly_live() const { return is_mostly_live_; }
   void set_mostly_live(bool is_so) { is_mostly_live_ = is_so; }
+  // The revision of this member's last compaction by default. A client's may come just after it.
+  [[nodiscard]] Revision default_compaction() const { return default_compaction_; }
+  void set_default_compaction(Revision at) { default_compaction_ = at; }
   // The last SizeDecision::is_history_spent, while the disk is nearly full.
   void set_history_spent(bool is_so);
 
@@ -109,6 +112,7 @@ class Quota {
   [[nodiscard]] std::int64_t v3_bytes() const;
   [[nodiscard]] bool is_below_quota(std::int64_t bytes, std::uint64_t cost) const;
   [[nodiscard]] bool is_far_over_quota() const;
+  [[nodiscard]] bool is_burst(std::size_t flying_bytes) const;
   [[nodiscard]] bool has_alarm() const;
   [[nodiscard]] bool is_learner() const;
   void warn_as_learner();
@@ -118,6 +122,7 @@ class Quota {
   const BackendFlusher& flusher_;
   std::vector<PendingCommands::Entry> refused_;  // they wait until the alarm is applied
   std::deque<Waiting> waiting_;
+  Revision default_compaction_{};
   bool is_mostly_live_ = false;
   bool is_history_spent_ = false;
   bool wants_disk_measured_ = false;

@@ -4,6 +4,7 @@
 
 #include "common/wire.h"
 #include "server/mvcc/range_scan.h"
+#include "server/mvcc/store.h"
 #include "server/replica/apply/translate.h"
 #include "server/replica/propose/dialect.h"
 #include "server/v3/rpc/audit.h"
@@ -250,8 +251,15 @@ void kv_compact(Services& services, const CallPtr& call, std::string_view messag
   CompactionRequest request;
   if (!parse_or_fail(message, *call, request)) return;
   const auto respond = [&services, call](const Command& command, Result<Applied> applied) {
-    if (!applied) return call->fail(applied.error());
-    const auto finish = [&services, call, revision = applied->revision] {
+    if (!applied) {
+      if (applied.error() != mvcc::compacted_error()) return call->fail(applied.error());
+      // A script must not fail because the default, which nobody asked for, has done its work.
+      const Revision at{std::get<CompactionRequest>(command.request).revision()};
+      const Revision by_default = services.replica.quota().default_compaction();
+      if (at.value() <= 0 || at > by_default) return call->fail(applied.error());
+    }
+    const Revision revision = applied ? applied->revision : services.replica.store().revision();
+    const auto finish = [&services, call, revision] {
       call->send(begin_reply(services, revision));
     };
     if (!std::get<CompactionRequest>(command.request).physical()) return finish();

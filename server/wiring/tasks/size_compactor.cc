@@ -104,6 +104,7 @@ void SizeCompactor::decide(const replica::MeasuredHistory& history) {
   if (still_waits) quota.refuse_waiting(decision.capacity_bytes);
   if (still_waits && decision.admits_one) quota.admit_first();
   if (decision.compact_at) {
+    if (replica_.config().is_compaction_default) quota.set_default_compaction(*decision.compact_at);
     measured_ = {};
     runtime_.log.info("the history is near a limit", {{"limit", limit_name(decision.limit)}});
     return auto_compact(replica_, *decision.compact_at, "size", runtime_.log,

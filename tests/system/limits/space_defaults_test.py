@@ -1,6 +1,7 @@
 """Without compaction flags, history does not stop the writes, and NOSPACE ends with its cause."""
 
 import json
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from support.cases.access_case import AccessCase
@@ -51,6 +52,27 @@ class DefaultCompactionTest(AccessCase):
         caller = self.anonymous(member)
         newest = update(caller, 140)
         self.assertEqual(caller.call("KV/Range", key=b"key", revision=newest - 8)["count"], 1)
+
+    def test_a_burst_does_not_carry_the_store_beyond_the_default(self):
+        member = self.single(QUOTA)
+        update(self.anonymous(member), 45)
+        callers = [self.anonymous(member) for _ in range(100)]
+        with ThreadPoolExecutor(len(callers)) as pool:
+            writes = [pool.submit(update, caller, 3) for caller in callers]
+        errors = [str(each.exception()) for each in writes if each.exception()]
+        self.assertEqual([each for each in errors if "timed out" not in each], [])
+        self.assertEqual(alarmed(member), set())
+        update(self.anonymous(member), 1)
+
+    def test_a_compaction_succeeds_if_the_default_came_first(self):
+        member = self.single(QUOTA)
+        caller = self.anonymous(member)
+        newest = update(caller, 70)
+        self.assertGreater(compacted(member), 2)
+        caller.call("KV/Compact", revision=2, physical=True)
+        caller.call("KV/Compact", revision=newest)
+        self.assertIn("has been compacted",
+                      failure_of(lambda: caller.call("KV/Compact", revision=newest))[1])
 
     def test_a_retention_of_0_keeps_the_history_and_the_default_then_frees_the_store(self):
         member = form([self.member("a", QUOTA)])[0]

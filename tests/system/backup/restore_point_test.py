@@ -128,8 +128,9 @@ class LeftOutTest(PointCase):
         os.mkdir(f"{folder}/manual")
         for source in (self.url, folder):
             names = [f"{source}/{name}" for name in ("a.db", "b.zst", "manual/c.db")]
+            encrypts = [f"--recipients={self.recipient}"] * (source == self.url)
             for name in names:
-                self.succeeds(*save, name, *["--compress"] * name.endswith(".zst"))
+                self.succeeds(*save, name, *encrypts, *["--compress"] * name.endswith(".zst"))
             warnings = self.left_out(source)
             for name in names:
                 self.assertIn(f"{name} of ", warnings)

@@ -124,10 +124,9 @@ Status check_surplus_words(const cli::Command& command, const std::vector<std::s
   if (limit == nullptr) return {};
   if (limit->surplus == Surplus::refused) {  // the words may be parts of a secret, so none is shown
     const auto is_truth = [](const std::string& word) { return word == "true" || word == "false"; };
-    const char* const flag_advice =
-        std::ranges::any_of(args, is_truth)
-            ? " A switch takes its value only after =, as in --flag=true."
-            : "";
+    const char* const flag_advice = std::ranges::any_of(args, is_truth)
+                                        ? " A switch takes its value only after =, without a space."
+                                        : "";
     return Error{
         Code::invalid_argument,
         fmt::format("too many arguments: {} takes {}, and got {}. {}{}", name_below_root(command),

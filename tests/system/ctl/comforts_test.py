@@ -174,8 +174,8 @@ class OneMember(ClusterCase):
             self.assertIn("too many arguments", self.stderr, line)
             self.assertNotIn("secret", self.stderr)
         self.ctl(self.at, "role", "grant-permission", "r", "read", "", "z", status=128)
-        for line, advice in (("--v2 rm /d --recursive true", "--flag=true"),
-                             ("defrag --cluster true", "--flag=true"),
+        for line, advice in (("--v2 rm /d --recursive true", "only after ="),
+                             ("defrag --cluster true", "only after ="),
                              ("defrag 127.0.0.1:2379", "--endpoints")):
             self.ctl(self.at, *line.split(), status=1 if "--v2" in line else 128)
             self.assertIn(advice, self.stderr)

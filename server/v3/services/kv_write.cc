@@ -262,7 +262,8 @@ void kv_compact(Services& services, const CallPtr& call, std::string_view messag
     const auto finish = [&services, call, revision] {
       call->send(begin_reply(services, revision));
     };
-    if (!std::get<CompactionRequest>(command.request).physical()) return finish();
+    const bool is_physical = std::get<CompactionRequest>(command.request).physical();
+    if (!is_physical || (!applied && !services.replica.is_compacting())) return finish();
     services.replica.when_compacted(finish);
   };
   permit_change(services, call, auth::Action::compact,

@@ -2,6 +2,7 @@
 
 import re
 import urllib.request
+from pathlib import Path
 
 from monitoring_files import ALERTS, QUERIES, ROOT
 from support.cases import member_case
@@ -16,7 +17,7 @@ METRICS = (ROOT / "docs/reference/metrics.md").read_text()
 
 class Files(member_case.MemberCase):
     def served_metrics(self):
-        """Some series appear only with a certificate, a peer, a request or an alarm."""
+        """Some series appear only with a certificate, a peer, a request, an alarm or a login."""
         certificate, key = issue(self.directory, "server")
         members = [self.member(name, f"--cert-file={certificate}", f"--key-file={key}")
                    for name in "ab"]
@@ -25,8 +26,14 @@ class Files(member_case.MemberCase):
         start_all(form(members))
         member.put("a", "b")
         member.ask("maintenance/alarm", {"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": 1})
-        with urllib.request.urlopen(f"{member.url}/metrics") as response:
-            return set(re.findall(r"^\w+", response.read().decode(), re.MULTILINE))
+        password = Path(self.directory, "password")
+        password.write_text("secret")
+        secured = self.single(f"--root-password-file={password}", name="c")
+        served = set()
+        for each in (member, secured):
+            with urllib.request.urlopen(f"{each.url}/metrics") as response:
+                served |= set(re.findall(r"^\w+", response.read().decode(), re.MULTILINE))
+        return served
 
     def test_the_server_has_every_metric_that_is_named(self):
         queries = [rule["expr"] for rule in ALERTS.values()] + [query for _, query in QUERIES]

@@ -103,7 +103,7 @@ OF_THE_MEMBER = [
     ("Health/Check", {}),
     ("Health/List", {}),
     ("Health/Watch", {}),
-    "GET /v2/keys/owner?wait=true&waitIndex=1",
+    # fill() adds a watch of v2, which needs the index of a key.
     "GET /v2/members",
     "GET /v2/machines",
     "GET /v2/stats/self",
@@ -205,6 +205,10 @@ def fill(member):
         with contextlib.closing(member.new_connection()) as connection:
             connection.request("PUT", f"/v2/{path}", body, dict(headers))
             expect(f"the status of PUT {path}", connection.getresponse().status, 201)
+    with contextlib.closing(member.new_connection()) as connection:
+        connection.request("GET", "/v2/keys/owner")
+        index = json.load(connection.getresponse())["node"]["modifiedIndex"]
+    OF_THE_MEMBER.append(f"GET /v2/keys/owner?wait=true&waitIndex={index}")
 
 
 def check_cut_off(situation, member):

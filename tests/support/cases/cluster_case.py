@@ -32,7 +32,9 @@ class Terminal:
 
     def text(self):
         """All that it has printed so far."""
-        while select.select([self.master], [], [], 0)[0]:
+        output = select.poll()  # select() takes no descriptor above 1023
+        output.register(self.master, select.POLLIN)
+        while output.poll(0):
             self._bytes += os.read(self.master, 65536)
         return self._bytes.decode(errors="replace").replace("\r\n", "\n")
 

@@ -109,6 +109,9 @@ fmt_dep = dependency('fmt', version : '>=9.1', include_type : 'system')
 zlib_dep = dependency('zlib', version : '>=1.2', include_type : 'system')
 zstd_dep = dependency('libzstd', version : '>=1.5', include_type : 'system')
 libyaml_dep = dependency('yaml-0.1', version : '>=0.2.5', include_type : 'system')
+utf8proc_dep = dependency('libutf8proc', version : '>=2.6', include_type : 'system')
+absl_strings_dep = dependency('absl_strings', version : '>=20220623', include_type : 'system')
+absl_time_dep = dependency('absl_time', version : '>=20220623', include_type : 'system')
 if is_sanitized  # sanitizers bring their own allocator
   jemalloc_dep = dependency('', required : false)
 else

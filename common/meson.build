@@ -1,5 +1,11 @@
 resolv_dep = cpp.find_library('resolv')
 
+# Their compiler flags only define macros for Windows, and the precompiled header lacks those.
+text_deps = []
+foreach library : [absl_strings_dep, absl_time_dep, utf8proc_dep]
+  text_deps += library.partial_dependency(includes : true, link_args : true)
+endforeach
+
 # Warnings are off, because protoc wrote this code.
 proto_lib = static_library(
   'proto', proto_sources,
@@ -94,7 +100,7 @@ project_version_lib = static_library(
 common_dep = declare_dependency(
   link_with : [common_lib, project_version_lib],
   include_directories : root_inc,
-  dependencies : [boost_dep, json_dep, precompiled_dep, resolv_dep, threads_dep],
+  dependencies : [boost_dep, json_dep, precompiled_dep, resolv_dep, text_deps, threads_dep],
 )
 
 heap_args = jemalloc_dep.found() ? ['-DQUORATE_JEMALLOC'] : []

@@ -27,7 +27,7 @@ if is_debian12; then boost_package=libboost1.81-dev; fi
 tool_packages=(g++ meson ninja-build ccache mold pkg-config protobuf-compiler)
 library_packages=(
   "$boost_package" libnghttp2-dev libprotobuf-dev libsqlite3-dev libssl-dev libcrypt-dev
-  nlohmann-json3-dev libcli11-dev libfmt-dev libyaml-dev
+  nlohmann-json3-dev libcli11-dev libfmt-dev libyaml-dev libabsl-dev libutf8proc-dev
   libjemalloc-dev zlib1g-dev libzstd-dev doctest-dev
 )
 build_packages=("${tool_packages[@]}" "${library_packages[@]}")

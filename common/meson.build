@@ -78,7 +78,9 @@ common_lib = static_library(
   'sys/resources.cc',
   'sys/thread_call.cc',
   include_directories : root_inc,
-  dependencies : [boost_dep, fmt_dep, json_dep, precompiled_dep, resolv_dep, threads_dep],
+  dependencies : [
+    boost_dep, fmt_dep, json_dep, precompiled_dep, resolv_dep, text_deps, threads_dep,
+  ],
 )
 
 # The release and the commit. If the command fails, as it does without git, meson takes the release.

@@ -1,11 +1,13 @@
 #include "ctl/shell/text/table.h"
 
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_replace.h>
+#include <absl/strings/str_split.h>
 #include <algorithm>
-#include <cctype>
 #include <limits>
 #include <string_view>
 
-#include "common/text/utf8.h"
+#include "common/text/printable.h"
 
 namespace quorate::ctl {
 namespace {
@@ -14,25 +16,6 @@ constexpr std::size_t kLineWidthMax = 30;
 constexpr std::int64_t kOverlongPenalty = 100'000;
 
 using Lines = std::vector<std::string>;
-
-// The width in characters. Each byte that is not valid UTF-8 counts as one.
-std::size_t width_of(std::string_view text) {
-  std::size_t width = 0;
-  for (; !text.empty(); ++width) text.remove_prefix(std::max<std::size_t>(utf8_length(text), 1));
-  return width;
-}
-
-Lines split_words(std::string_view text) {
-  Lines words{""};
-  for (const char c : text) {
-    if (c == ' ' || c == '\n') {
-      words.emplace_back();
-    } else {
-      words.back() += c;
-    }
-  }
-  return words;
-}
 
 // Chooses the line breaks that minimize the sum of the squared gaps at the ends of all lines but
 // the last. If a line begins with word i, element i of the result is the next line's first word.
@@ -43,7 +26,7 @@ std::vector<std::size_t> best_breaks(const Lines& words, std::size_t limit) {
   for (std::size_t first = count; first-- > 0;) {
     std::size_t width = 0;
     for (std::size_t last = first; last < count; ++last) {
-      width += width_of(words[last]) + (last > first ? 1 : 0);
+      width += columns_of(words[last]) + (last > first ? 1 : 0);
       const bool is_end = last + 1 == count;
       if (is_end && width > limit && first != last) break;
       const auto gap = static_cast<std::int64_t>(limit) - static_cast<std::int64_t>(width);
@@ -59,9 +42,9 @@ std::vector<std::size_t> best_breaks(const Lines& words, std::size_t limit) {
 }
 
 Lines wrap(const std::string& text) {
-  const Lines words = split_words(text);
-  std::size_t limit = std::min(width_of(text), kLineWidthMax);
-  for (const std::string& word : words) limit = std::max(limit, width_of(word));
+  const Lines words = absl::StrSplit(text, absl::ByAnyChar(" \n"));
+  std::size_t limit = std::min(columns_of(text), kLineWidthMax);
+  for (const std::string& word : words) limit = std::max(limit, columns_of(word));
   const auto next = best_breaks(words, limit);
   Lines lines;
   for (std::size_t first = 0; first < words.size(); first = next[first]) {
@@ -73,19 +56,15 @@ Lines wrap(const std::string& text) {
 }
 
 std::string heading(const std::string& name) {
-  std::string text = name;
-  for (char& c : text) {
-    c = c == '_' ? ' ' : static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  }
-  return text;
+  return absl::StrReplaceAll(absl::AsciiStrToUpper(name), {{"_", " "}});
 }
 
 std::string to_the_right(const std::string& text, std::size_t width) {
-  return std::string(width - std::min(width, width_of(text)), ' ') + text;
+  return std::string(width - std::min(width, columns_of(text)), ' ') + text;
 }
 
 std::string centred(const std::string& text, std::size_t width) {
-  const std::size_t gap = width - width_of(text);
+  const std::size_t gap = width - columns_of(text);
   return std::string(gap / 2, ' ') + text + std::string(gap - gap / 2, ' ');
 }
 
@@ -115,14 +94,14 @@ std::string draw_row(const std::vector<Lines>& cells, const std::vector<std::siz
 std::string draw(const Table& table) {
   std::vector<std::size_t> widths;
   widths.reserve(table.header.size());
-  for (const std::string& name : table.header) widths.push_back(width_of(name));
+  for (const std::string& name : table.header) widths.push_back(columns_of(name));
   std::vector<std::vector<Lines>> rows;
   for (const auto& row : table.rows) {
     std::vector<Lines>& cells = rows.emplace_back();
     for (std::size_t x = 0; x < row.size(); ++x) {
       cells.push_back(wrap(row[x]));
       for (const std::string& line : cells.back()) {
-        widths[x] = std::max(widths[x], width_of(line));
+        widths[x] = std::max(widths[x], columns_of(line));
       }
     }
   }

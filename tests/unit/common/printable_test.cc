@@ -20,3 +20,9 @@ TEST_CASE("controls, other blanks, format and unassigned characters are not prin
     CHECK(!is_printable(c));
   }
 }
+
+TEST_CASE("a character takes no, one or two columns") {
+  CHECK(quorate::columns_of("a\u00e9\xff") == 3);
+  CHECK(quorate::columns_of("e\u0301") == 1);
+  CHECK(quorate::columns_of("\u65e5\u2705\U0001f600") == 6);
+}

@@ -16,6 +16,16 @@ TEST_CASE("a table has a centred header and rows to the right") {
         "+-----------------+---------------+---+\n");
 }
 
+TEST_CASE("a cell is as wide as a terminal shows it") {
+  CHECK(draw({{"name"}, {{"日本"}, {"e\u0301"}}}) ==
+        "+------+\n"
+        "| NAME |\n"
+        "+------+\n"
+        "| 日本 |\n"
+        "|    e\u0301 |\n"
+        "+------+\n");
+}
+
 TEST_CASE("a table without rows still has its borders") {
   CHECK(draw({{"a", "bc"}, {}}) ==
         "+---+----+\n"

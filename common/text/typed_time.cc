@@ -11,6 +11,7 @@
 #include <sstream>
 #include <string>
 
+#include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 #include "common/text/rfc3339.h"
 
@@ -19,20 +20,15 @@ namespace {
 
 constexpr std::size_t kDateBytes = 10;
 constexpr std::size_t kMinuteBytes = 5;  // "14:05"
+constexpr std::size_t kSecondBytes = 8;  // "14:05:30"
+constexpr std::size_t kOffsetBytes = 6;  // "+01:00"
 constexpr std::string_view kWeekdays = "MonTueWedThuFriSatSun";
-
-std::string_view without_blanks(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\r\n";
-  const std::size_t first = text.find_first_not_of(kBlanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kBlanks) - first + 1);
-}
 
 // Converts a time zone to the form of RFC 3339.
 std::string zone_of(std::string_view text) {
   if (text.empty() || text == "z" || text == "UTC" || text == "utc" || text == "GMT") return "Z";
   // Go prints the zone's name after the offset: "+0100 CET".
-  const std::string_view name = without_blanks(text.substr(std::min(text.find(' '), text.size())));
+  const std::string_view name = trimmed(text.substr(std::min(text.find(' '), text.size())));
   if (name.size() > 2 && std::ranges::all_of(name, [](char c) { return c >= 'A' && c <= 'Z'; })) {
     text = text.substr(0, text.find(' '));
   }
@@ -135,10 +131,10 @@ std::optional<std::chrono::nanoseconds> parse_age(std::string text) {
 
 // systemd prints "since Thu 2026-12-24 14:05:00 CET; 5min ago".
 std::string_view without_systemd_words(std::string_view text) {
-  if (text.starts_with("since ")) text = without_blanks(text.substr(text.find(' ')));
+  if (text.starts_with("since ")) text = trimmed(text.substr(text.find(' ')));
   if (text.ends_with(" ago") || text.ends_with(';')) text = text.substr(0, text.find(';'));
   const bool has_weekday = position_of_name(text.substr(0, text.find(' ')), kWeekdays).has_value();
-  return has_weekday ? without_blanks(text.substr(3)) : text;
+  return has_weekday ? trimmed(text.substr(3)) : text;
 }
 
 // Removes the quotes of JSON, and the capital of "Yesterday", "Today", "Now" and "An hour ago".
@@ -174,9 +170,9 @@ std::string with_date_of_day(std::string_view text, Clock::Wall now) {
   const std::string_view word = text.substr(0, text.find(' '));
   const bool is_named = word == "today" || word == "yesterday";
   if (!is_named && text.find(':') > 2) return std::string{text};
-  const std::string_view clock = without_blanks(text.substr(is_named ? word.size() : 0));
+  const std::string_view clock = trimmed(text.substr(is_named ? word.size() : 0));
   std::string_view zone =
-      without_blanks(clock.substr(std::min(clock.find_first_not_of("0123456789:."), clock.size())));
+      trimmed(clock.substr(std::min(clock.find_first_not_of("0123456789:."), clock.size())));
   if (is_zone_name(zone)) zone = {};
   const auto midnight = parse_rfc3339("1970-01-02T00:00:00" + zone_of(zone));
   if (!midnight) return std::string{text};
@@ -260,10 +256,10 @@ std::optional<std::chrono::nanoseconds> duration_of(std::string_view number,
 std::optional<std::chrono::nanoseconds> parse_typed_duration(std::string_view text) {
   const auto take = [&](std::size_t end) {
     const std::string_view word = text.substr(0, end);
-    text = without_blanks(text.substr(word.size()));
+    text = trimmed(text.substr(word.size()));
     return word;
   };
-  text = without_blanks(text);
+  text = trimmed(text);
   std::chrono::nanoseconds sum{0};
   do {
     const std::string_view number = take(text.find_first_not_of("0123456789."));
@@ -282,28 +278,31 @@ Result<std::chrono::nanoseconds> parse_duration(std::string_view text) {
 }
 
 Result<Clock::Wall> parse_typed_time(std::string_view typed, Clock::Wall now) {
-  const std::string plain = plain_form(without_blanks(typed));
+  const std::string plain = plain_form(trimmed(typed));
   if (const auto age = parse_age(plain)) return now - *age;
   if (const auto unix_time = parse_unix_time(plain)) return *unix_time;
   const std::string rewritten = with_iso_date(with_date_of_day(with_separators(plain), now), now);
   const std::string_view text = rewritten;
   const auto wrong = [&](const char* why) {
-    return Error{Code::invalid_argument, go_quoted(without_blanks(typed)) + why};
+    return Error{Code::invalid_argument, go_quoted(trimmed(typed)) + why};
   };
   const char* const no_time =
       " is not a valid date and time: write 14:05, '2026-12-24 14:05', '2026-12-24 14:05:30 +0100' "
       "or '10 minutes ago'";
   const bool is_date = text.size() == kDateBytes;
   if (!is_date && text.find_first_of(" Tt") != kDateBytes) return wrong(no_time);
-  const std::string_view rest = is_date ? "00:00" : without_blanks(text.substr(kDateBytes + 1));
+  const std::string_view rest = is_date ? "00:00" : trimmed(text.substr(kDateBytes + 1));
   std::string clock{rest.substr(0, rest.find_first_not_of("0123456789:."))};
-  const std::string_view zone = without_blanks(rest.substr(clock.size()));
+  const std::string_view zone = trimmed(rest.substr(clock.size()));
   if (clock.find(':') == 1) clock.insert(0, "0");
   if (clock.size() == kMinuteBytes) clock += ":00";
 
   const bool is_local = zone.empty() || is_zone_name(zone);
-  const auto time = parse_rfc3339(std::string{text.substr(0, kDateBytes)} + 'T' + clock +
-                                  zone_of(is_local ? "" : zone));
+  const std::string offset = zone_of(is_local ? "" : zone);
+  // parse_rfc3339() would take "14:05:3" for 14:05:03, and "-123456" for an offset with seconds.
+  const std::size_t clock_bytes = std::min(clock.find('.'), clock.size());
+  if (clock_bytes != kSecondBytes || offset.size() > kOffsetBytes) return wrong(no_time);
+  const auto time = parse_rfc3339(std::string{text.substr(0, kDateBytes)} + 'T' + clock + offset);
   // The edges of the clock's range would overflow with an offset.
   if (!time || text < "1970" || text > "2200") return wrong(no_time);
   if (!is_local) return *time;

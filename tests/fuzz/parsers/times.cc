@@ -11,7 +11,8 @@ namespace {
 
 void compare_with_strptime(const std::string& text, Clock::Wall time) {
   std::tm parts{};
-  if (::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S%z", &parts) == nullptr) return;  // a fraction
+  const char* const end = ::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S%z", &parts);
+  if (end == nullptr || *end != '\0') return;  // a fraction, or an offset with seconds
   const auto offset = parts.tm_gmtoff;
   ENSURE(::timegm(&parts) - offset == std::chrono::system_clock::to_time_t(time));
 }

@@ -99,10 +99,27 @@ TEST_CASE("a duration counts back from now") {
 TEST_CASE_FIXTURE(InCentralEurope, "a time that names no single moment is refused") {
   CHECK(in_utc("2026-10-25 02:30").find("occurred twice") != std::string::npos);
   CHECK(in_utc("2026-03-29 02:30").find("did not occur") != std::string::npos);
-  for (const char* typed :
-       {"", "17", "-1h", "1h ago x", "3 months ago", "99999w", "25:05", "2:05 PM", "today x",
-        "24.12.2026 14:05", "2026-02-30 14:05", "2026-12-24 2:05 PM", "1798117500000", "Dec 24",
-        "2026-12-24 2:05 PM UTC", "1677-09-22 00:00"}) {
+  for (const char* typed : {"",
+                            "17",
+                            "-1h",
+                            "1h ago x",
+                            "3 months ago",
+                            "99999w",
+                            "25:05",
+                            "2:05 PM",
+                            "today x",
+                            "24.12.2026 14:05",
+                            "2026-02-30 14:05",
+                            "2026-12-24 2:05 PM",
+                            "1798117500000",
+                            "Dec 24",
+                            "2026-12-24 2:05 PM UTC",
+                            "1677-09-22 00:00",
+                            "14:5",
+                            "14:05:30-123456",
+                            "14:05:3",
+                            "14:5:30.5",
+                            "2026-12-2 14:05"}) {
     CHECK_MESSAGE(in_utc(typed).find("not a valid date and time") != std::string::npos, typed);
   }
 }

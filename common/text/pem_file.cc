@@ -14,6 +14,7 @@ namespace quorate {
 namespace {
 
 constexpr std::size_t kPemColumns = 64;
+constexpr TextOptions kPemText{.keeps_other_bytes = true};  // comments may be in any encoding
 
 // Rewrites the lines between the markers of each block.
 class PemWriter {
@@ -55,8 +56,8 @@ class PemWriter {
 }  // namespace
 
 std::string tidy_pem(const std::string& bytes) {
-  const auto decoded = decode_text(bytes);
-  std::istringstream lines{decoded ? *decoded : bytes};  // comments may be in any encoding
+  const auto decoded = decode_text(bytes, kPemText);
+  std::istringstream lines{decoded ? *decoded : bytes};
   PemWriter out;
   for (std::string whole; std::getline(lines, whole);) {
     std::string_view line = trimmed(whole);
@@ -67,7 +68,7 @@ std::string tidy_pem(const std::string& bytes) {
       out.add(line.substr(0, begin));
       line.remove_prefix(begin);
     }
-    if (line.starts_with("\xef\xbb\xbf")) line.remove_prefix(3);
+    if (line.starts_with(kUtf8Mark)) line.remove_prefix(kUtf8Mark.size());  // of a joined file
     out.add(line);
   }
   return std::move(out).finish();
@@ -81,7 +82,10 @@ Result<std::string> read_pem_file(const std::string& path) {
   if (!file || (content.fail() && errno != 0)) {
     return Error{Code::invalid_argument, "open " + path + ": " + go_errno(errno)};
   }
-  return tidy_pem(std::move(content).str());
+  const std::string bytes = std::move(content).str();
+  const auto text = decode_text(bytes, kPemText);
+  if (text || bytes.find("-----BEGIN ") != std::string::npos) return tidy_pem(bytes);
+  return Error{Code::invalid_argument, path + ": " + text.error().message};
 }
 
 }  // namespace quorate

@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
+#include "common/text/text_encoding.h"
 #include "ctl/shell/io/interruption.h"
 
 namespace quorate::ctl {
@@ -50,9 +51,9 @@ std::string script_error(const std::string& path, int error) {
       "\x7f"
       "ELF");  // for another CPU
   if (error != ENOEXEC || is_program || line.starts_with("#!")) return {};
-  const bool has_mark = line.starts_with("\xef\xbb\xbf") || line.starts_with("\xff\xfe") ||
-                        line.starts_with("\xfe\xff");
-  if (has_mark) return " (it begins with a byte-order mark: save it as UTF-8 without one)";
+  if (has_byte_order_mark(line)) {
+    return " (it begins with a byte-order mark: save it as UTF-8 without one)";
+  }
   return " (a script begins with a line like #!/bin/sh)";
 }
 
@@ -60,9 +61,7 @@ std::string script_error(const std::string& path, int error) {
 std::string signal_text(int number) {
   const char* const name = ::sigdescr_np(number);
   if (name == nullptr) return fmt::format("signal {}", number);
-  std::string text = name;
-  if (text[0] >= 'A' && text[0] <= 'Z') text[0] = static_cast<char>(text[0] - 'A' + 'a');
-  return text;
+  return go_errno_text(name);
 }
 
 }  // namespace

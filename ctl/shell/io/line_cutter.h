@@ -1,10 +1,11 @@
-// Splits the bytes of standard input into lines. Accepts text as editors save it: with a byte-order
-// mark, or in UTF-16 as on Windows.
+// Splits the bytes of standard input into lines of text (common/text/text_encoding.h).
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
+
+#include "common/text/text_encoding.h"
 
 namespace quorate::ctl {
 
@@ -14,22 +15,21 @@ struct InputLine {
   std::string error;      // why the bytes are not valid text; then `text` is empty
 };
 
-// Without a byte-order mark, the bytes are passed on unchanged.
+// Bytes that are not UTF-8 are passed on unchanged, because keys and values may be binary. A line
+// with an error is the last one.
 class LineCutter {
  public:
   // The line that ends with this byte, if one does.
-  std::optional<InputLine> take(char byte);
+  std::optional<InputLine> take(char byte) { return cut({&byte, 1}); }
   // Call at the end of the input. Returns the text after the last line end, if there is any.
-  std::optional<InputLine> rest();
+  std::optional<InputLine> rest() { return cut({}); }
 
  private:
-  enum class Encoding : std::uint8_t { bytes, utf16_little, utf16_big };
-  [[nodiscard]] bool is_line_end() const;
-  InputLine cut(bool is_whole);
+  std::optional<InputLine> cut(std::string_view bytes);
 
-  Encoding encoding_ = Encoding::bytes;
-  bool is_first_line_ = true;
-  std::string line_;  // the raw bytes, without the UTF-16 byte-order mark
+  TextDecoder decoder_{{.keeps_other_bytes = true}};
+  std::string line_;
+  bool has_failed_ = false;
 };
 
 }  // namespace quorate::ctl

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "common/fs/descriptor.h"
+#include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 
 namespace quorate::ctl {
@@ -121,10 +122,7 @@ std::string waiting_input() {
 }
 
 std::string trimmed(const std::string& text) {
-  static constexpr const char* kBlanks = " \t\r\n\v\f";
-  const auto first = text.find_first_not_of(kBlanks);
-  if (first == std::string::npos) return {};
-  return text.substr(first, text.find_last_not_of(kBlanks) - first + 1);
+  return std::string{quorate::trimmed(text)};
 }
 
 std::optional<InputLine> Input::read_line(std::size_t bytes_max) {
@@ -149,6 +147,7 @@ std::optional<std::string> Input::ask_secret(const std::string& prompt, std::ost
   }
   out << '\n' << std::flush;
   if (!line) return std::nullopt;
+  if (!line->error.empty()) (void)write_until_error(STDERR_FILENO, line->error + '\n');
   return trimmed(line->text);
 }
 

@@ -1,6 +1,5 @@
 // A text file of any size, however it was saved, as a stream of UTF-8 whose lines end with LF.
-// It accepts UTF-16, byte-order marks, CR LF and CR, and ends a last line that has no end.
-// The file may be compressed.
+// It ends a last line that has no end. The file may be compressed.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/text/text_encoding.h"
 #include "ctl/transfer/read/unpacked_file.h"
 
 namespace quorate::ctl::transfer {
@@ -43,17 +43,10 @@ class TextSource final : public std::streambuf {
   [[nodiscard]] Status status() const;
 
  private:
-  enum class Encoding : std::uint8_t { unknown, utf8, utf16_little, utf16_big };
-
   int_type underflow() override;
   void refill();
   void check_token_size();
-  void decode(bool is_last);
-  // Each returns the number of bytes that it has used.
-  std::size_t decode_utf8(std::string_view bytes);
-  std::size_t decode_utf16(std::string_view bytes);
-  void put(char32_t code);
-  void end_lines(std::uint64_t count);
+  void decode(std::string_view bytes);
   void fail(std::string_view why);
 
   UnpackedFile file_;
@@ -62,10 +55,9 @@ class TextSource final : public std::streambuf {
   std::size_t token_bytes_ = 0;          // read since the last token
   std::size_t checked_token_bytes_ = 0;  // the server takes a value of a token of this size
   std::uint64_t token_line_ = 1;
-  Encoding encoding_ = Encoding::unknown;
-  std::string raw_;  // read, but not decoded
+  TextDecoder decoder_{{.unifies_line_ends = true, .drops_later_marks = true}};
+  bool is_begun_ = false;
   std::uint64_t decoded_lines_ = 0;
-  std::uint64_t waiting_returns_ = 0;  // CRs, which end lines unless LF follows
   bool is_line_empty_ = true;
   bool is_decoded_ = false;  // nothing more will be added to `text_`
   std::optional<Error> error_;

@@ -417,7 +417,7 @@ class ExportTest(StoreCase):
             self.clear()
             self.ctl("import", self.write(name, text))
             self.assertEqual(self.pairs(), PAIRS, name)
-            for how, content in {**as_saved(text), "no mark": text.encode("utf-16-le")}.items():
+            for how, content in as_saved(text).items():
                 with self.subTest(name=name, how=how):
                     self.assertEqual(self.ctl("import", stdin=content),
                                      "imported 2 keys: 0 created, 0 changed, 2 unchanged\n")

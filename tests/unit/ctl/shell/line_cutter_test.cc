@@ -53,5 +53,5 @@ TEST_CASE("UTF-16 with a mark is read in either byte order") {
 TEST_CASE("half a character in UTF-16 is refused") {
   CHECK(cut("\xff\xfe"
             "a\0\n\0b"sv) == Lines{"a+", "!"});
-  CHECK(cut("\xff\xfe\x3d\xd8\n\0b\0"sv) == Lines{"!", "b"});
+  CHECK(cut("\xff\xfe\x3d\xd8\n\0b\0"sv) == Lines{"!"});
 }

@@ -372,10 +372,10 @@ Outcome<> Watch::run_lines(Context& context, const WatchVariables& variables) co
         [&] { return !lines.empty() || std::any_of(shows.begin(), shows.end(), has_work); });
     for (; !lines.empty(); lines.pop_front()) {
       const auto& line = lines.front();
+      if (line && !line->error.empty()) return Failure{kExitBadInput, line->error};
       if (!line || !line->is_whole) {
         return Failure{kExitBadInput, "error reading watch request line: EOF"};
       }
-      if (!line->error.empty()) return Failure{kExitBadInput, line->error};
       if (auto done = take(line->text); !done) return done;
     }
     for (const auto& show : shows) {

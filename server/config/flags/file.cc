@@ -64,29 +64,16 @@ void refuse_odd_blanks(const std::string& text) {
   }
 }
 
-// A CR ends a line, as in etcd. CR CR LF, in a file that was converted twice, is one line end.
-std::string with_line_feeds(std::string_view text) {
-  std::string out;
-  std::size_t returns = 0;
-  for (const char c : text) {
-    if (c == '\r') {
-      ++returns;
-      continue;
-    }
-    out.append(c == '\n' ? 0 : returns, '\n').push_back(c);
-    returns = 0;
-  }
-  return out.append(returns, '\n');
-}
-
+// A CR ends a line, as in etcd.
 std::string read_text(const std::string& path) {
-  auto text = decode_text(read(path));
-  if (!text) refuse(fmt::format("error reading {}: {}", path, text.error().message));
-  std::string lines = with_line_feeds(*text);
+  const std::string bytes = read(path);
+  auto lines = decode_text(bytes, {.unifies_line_ends = true, .drops_later_marks = true});
+  if (!lines) refuse(fmt::format("error reading {}: {}", path, lines.error().message));
   // Earlier releases took a CR within a line for text, and started on such a file.
+  const std::string text = *decode_text(bytes, {.drops_later_marks = true});
   const bool needs_text =
-      text->find('\n') != std::string::npos && !parse_yaml(lines) && parse_yaml(*text);
-  return needs_text ? std::move(*text) : std::move(lines);
+      text.find('\n') != std::string::npos && !parse_yaml(*lines) && parse_yaml(text);
+  return needs_text ? text : *lines;
 }
 
 YamlDocument parse(const std::string& text) {

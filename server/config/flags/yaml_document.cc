@@ -291,8 +291,6 @@ std::string YamlNode::flattened() const {
 }
 
 Result<YamlDocument> parse_yaml(std::string_view text) {
-  constexpr std::string_view kSecondMark = "\xef\xbb\xbf";  // two tools have each added a BOM
-  if (text.starts_with(kSecondMark)) text.remove_prefix(kSecondMark.size());
   std::string input = mask_characters(text);
   drop_directives(input);
   for (std::size_t repairs = 0;; ++repairs) {

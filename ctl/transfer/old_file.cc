@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/text/text_encoding.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/transfer/read/readers.h"
 
@@ -72,9 +73,7 @@ OldFile inspect_old_file(const std::string& path) {
   if (bytes.starts_with(kFailureMark)) return {};                     // of `export >FILE`
   TextSource source{*file, [](std::size_t) { return Result<bool>{false}; }};
   const std::string start{source.peek(kInspectedBytes)};
-  OldFile old{Content::settings,
-              bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff") ||
-                  bytes.starts_with("\xef\xbb\xbf"),
+  OldFile old{Content::settings, has_byte_order_mark(bytes),
               ('\n' + start).find("\nexport ") != std::string::npos};
   if (begins_with_settings(start)) {
     if (!old.has_export_words || start.starts_with("export ")) return old;

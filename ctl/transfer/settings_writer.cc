@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "common/text/text_encoding.h"
 #include "common/text/utf8.h"
 
 namespace quorate::ctl::transfer {
@@ -42,7 +43,7 @@ void append_property_text(std::string_view text, std::string_view special, std::
 
 // The readers have no escapes for these in common. A line loses a byte-order mark at its start.
 bool has_control_character(std::string_view value) {
-  return value.find("\n\xef\xbb\xbf") != std::string_view::npos ||
+  return value.find(std::string{'\n'}.append(kUtf8Mark)) != std::string_view::npos ||
          std::ranges::any_of(value,
                              [](unsigned char c) { return c < ' ' && c != '\n' && c != '\t'; });
 }

@@ -8,8 +8,6 @@
 namespace quorate::ctl::browse {
 namespace {
 
-constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
-
 enum class LineEnds : std::uint8_t { none, lf, crlf, mixed };
 
 LineEnds line_ends_of(std::string_view text) {
@@ -68,16 +66,16 @@ Result<EditedValue> edited_value(std::string_view original, std::string_view sav
   if (!text) return text.error();
   if (!is_text(*text))
     return Error{Code::invalid_argument, "the file is not text; --raw stores it"};
-  const bool had_mark = original.starts_with(kByteOrderMark);
-  if (had_mark) original.remove_prefix(kByteOrderMark.size());
+  const bool had_mark = original.starts_with(kUtf8Mark);
+  if (had_mark) original.remove_prefix(kUtf8Mark.size());
   EditedValue edited{std::move(*text), {}};
-  const bool has_mark = saved.starts_with(kByteOrderMark);
-  if (saved.substr(has_mark ? kByteOrderMark.size() : 0) != edited.value || has_mark != had_mark) {
+  const bool has_mark = saved.starts_with(kUtf8Mark);
+  if (saved.substr(has_mark ? kUtf8Mark.size() : 0) != edited.value || has_mark != had_mark) {
     edited.notes.emplace_back("Kept the value's encoding; --raw takes the file's.");
   }
   restore_final_newline(original, edited);
   restore_line_ends(original, edited);
-  if (had_mark && !edited.value.empty()) edited.value.insert(0, kByteOrderMark);
+  if (had_mark && !edited.value.empty()) edited.value.insert(0, kUtf8Mark);
   return edited;
 }
 

@@ -8,7 +8,8 @@
 #include <string_view>
 #include <utility>
 
-#include "common/text/utf16.h"
+#include <boost/locale/utf.hpp>
+
 #include "common/text/utf8.h"
 #include "ctl/transfer/read/readers.h"
 
@@ -90,14 +91,16 @@ bool is_continued(std::string_view line) {
 // malformed.
 bool take_unicode_escape(std::string_view& text, std::string& out) {
   constexpr std::size_t kEscapeBytes = 6;
-  std::string units;
-  while (units.size() < 4 && text.starts_with("\\u") && text.size() >= kEscapeBytes) {
+  std::u16string units;
+  while (units.size() < 2 && text.starts_with("\\u") && text.size() >= kEscapeBytes) {
     std::uint16_t unit = 0;
     const char* const end = text.data() + kEscapeBytes;
     if (std::from_chars(text.data() + 2, end, unit, 16).ptr != end) return false;
     text.remove_prefix(kEscapeBytes);
-    units += {static_cast<char>(unit >> 8), static_cast<char>(unit & 0xff)};
-    if (const auto [code, length] = utf16_character(units, std::endian::big); length > 0) {
+    units += static_cast<char16_t>(unit);
+    auto first = units.begin();
+    const char32_t code = boost::locale::utf::utf_traits<char16_t>::decode(first, units.end());
+    if (boost::locale::utf::is_valid_codepoint(code)) {
       append_utf8(code, out);
       return true;
     }

@@ -3,6 +3,7 @@
 #include <array>
 #include <optional>
 #include <ostream>
+#include <sstream>
 #include <string_view>
 #include <unistd.h>
 
@@ -331,18 +332,6 @@ Outcome<pb::RequestOp> read_operation(const std::string& text, std::ostream& err
   return del_operation(line);
 }
 
-// Removes the first line from `text` and returns it. A line ends with LF, CR LF or CR.
-std::string take_txn_line(std::string_view& text) {
-  const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
-  const std::string line{text.substr(0, end)};
-  text.remove_prefix(end);
-  // A second conversion for Windows turns CR LF into CR CR LF.
-  const std::size_t feed = text.find_first_not_of('\r');
-  const bool has_feed = feed != std::string_view::npos && text[feed] == '\n';
-  text.remove_prefix(has_feed ? feed + 1 : std::min<std::size_t>(text.size(), 1));
-  return trimmed(line);
-}
-
 // The cause of a failure, without etcdctl's words.
 Failure with_cause(const char* kind, const Failure& failure) {
   return failure.after.empty() ? failure : bad_input(kind + trimmed(failure.after));
@@ -385,12 +374,13 @@ Outcome<pb::RequestOp> parse_operation(const std::string& text, std::ostream& er
 }
 
 Outcome<pb::TxnRequest> parse_txn_file(std::string_view bytes, std::ostream& err) {
-  const auto text = decode_text(bytes);
+  const auto text = decode_text(bytes, {.unifies_line_ends = true});
   if (!text) return bad_input(text.error().message);
   pb::TxnRequest request;
-  std::string_view rest = *text;
-  for (int number = 1, part = 0; !rest.empty(); ++number) {
-    const std::string line = take_txn_line(rest);
+  std::istringstream lines{*text};
+  std::string line;
+  for (int number = 1, part = 0; std::getline(lines, line); ++number) {
+    line = trimmed(line);
     if (line.empty()) ++part;
     if (line.empty() || line.front() == '#') continue;
     if (const auto added = add_txn_line(line, part, request, err); !added) {

@@ -1,7 +1,7 @@
 #include "common/cli/man_page.h"
 
+#include <absl/strings/ascii.h>
 #include <algorithm>
-#include <cctype>
 
 #include "common/version.h"
 
@@ -42,13 +42,6 @@ std::string escaped(std::string_view text) {
   return out;
 }
 
-std::string upper(std::string_view text) {
-  std::string out{text};
-  std::transform(out.begin(), out.end(), out.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-  return out;
-}
-
 // Requires: the text has no double quote.
 std::string macro_argument(std::string_view text) {
   return '"' + escaped(text) + '"';
@@ -57,14 +50,14 @@ std::string macro_argument(std::string_view text) {
 }  // namespace
 
 ManPage::ManPage(std::string_view program, std::string_view summary) {
-  text_ = ".TH " + upper(program) + " 1 \"\" \"Quorate " + std::string{project_version()} +
-          "\" \"User Commands\"\n.nh\n.ad l\n";
+  text_ = ".TH " + absl::AsciiStrToUpper(std::string{program}) + " 1 \"\" \"Quorate " +
+          std::string{project_version()} + "\" \"User Commands\"\n.nh\n.ad l\n";
   section("NAME");
   text_ += escaped(program) + " \\- " + escaped(summary) + '\n';
 }
 
 void ManPage::section(std::string_view title) {
-  text_ += ".SH " + macro_argument(upper(title)) + '\n';
+  text_ += ".SH " + macro_argument(absl::AsciiStrToUpper(std::string{title})) + '\n';
 }
 
 void ManPage::subsection(std::string_view title) {

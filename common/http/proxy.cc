@@ -1,5 +1,6 @@
 #include "common/http/proxy.h"
 
+#include <absl/strings/ascii.h>
 #include <algorithm>
 #include <arpa/inet.h>
 #include <charconv>
@@ -36,9 +37,8 @@ bool is_in_network(const std::string& address, std::string_view network) {
 }
 
 std::string comparable_host(std::string_view name) {
-  std::string host{name.ends_with('.') ? name.substr(0, name.size() - 1) : name};
-  for (char& c : host) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return host;
+  if (name.ends_with('.')) name.remove_suffix(1);
+  return absl::AsciiStrToLower(std::string{name});
 }
 
 // As in curl, a domain covers itself and its subdomains, with or without a leading dot.

@@ -1,5 +1,7 @@
 #include "common/http/response_parser.h"
 
+#include <absl/strings/ascii.h>
+
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>
@@ -49,9 +51,7 @@ class ResponseParser::Impl final : public beast::http::basic_parser<false> {
                      error_code&) override {
     Header& header = head_.headers.emplace_back();
     header.name = std_view(name);
-    for (char& c : header.name) {
-      if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
+    absl::AsciiStrToLower(&header.name);
     header.value = std_view(value);
   }
 #if BOOST_VERSION >= 109000

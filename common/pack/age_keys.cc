@@ -1,5 +1,6 @@
 #include "common/pack/age_keys.h"
 
+#include <absl/strings/ascii.h>
 #include <algorithm>
 #include <array>
 #include <cstdint>
@@ -14,12 +15,6 @@ namespace {
 
 constexpr std::string_view kPublicPrefix = "age1";
 constexpr std::string_view kSecretPrefix = "age-secret-key-1";
-
-std::string lowered(std::string_view text) {
-  std::string lower{text};
-  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return lower;
-}
 
 // One step of Bech32's checksum (BIP 173).
 std::uint32_t with_digit(std::uint32_t sum, std::size_t digit) {
@@ -37,7 +32,7 @@ std::optional<std::string> decode_key(std::string_view typed, std::string_view p
   constexpr std::string_view kDigits = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
   constexpr std::size_t kKeyDigits = 52;
   constexpr std::size_t kChecksumDigits = 6;
-  const std::string text = lowered(typed);
+  const std::string text = absl::AsciiStrToLower(std::string{typed});
   if (!text.starts_with(prefix) || text.size() != prefix.size() + kKeyDigits + kChecksumDigits) {
     return std::nullopt;
   }
@@ -99,13 +94,13 @@ Status read_keys(const std::string& path, Result<Key> (*parse)(std::string_view)
 }  // namespace
 
 bool has_secret_key(std::string_view text) {
-  return lowered(text).find(kSecretPrefix) != std::string::npos;
+  return absl::AsciiStrToLower(std::string{text}).find(kSecretPrefix) != std::string::npos;
 }
 
 bool has_key(std::string_view text) {
   constexpr std::size_t kKeyLettersMin = 40;  // a whole key has 62
   constexpr std::string_view kInWord = "abcdefghijklmnopqrstuvwxyz0123456789";
-  const std::string lower = lowered(text);
+  const std::string lower = absl::AsciiStrToLower(std::string{text});
   for (std::size_t at = 0; at < lower.size(); ++at) {
     const std::size_t end = std::min(lower.find_first_not_of(kInWord, at), lower.size());
     if (end - at >= kKeyLettersMin && lower.compare(at, kPublicPrefix.size(), kPublicPrefix) == 0) {

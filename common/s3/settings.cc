@@ -1,5 +1,6 @@
 #include "common/s3/settings.h"
 
+#include <absl/strings/ascii.h>
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
@@ -53,7 +54,7 @@ void add_sections(const std::string& text, Sections& sections) {
     const std::size_t sign = line.find_first_of("=:");
     if (section == nullptr || sign == line.npos || line[0] == '#' || line[0] == ';') continue;
     std::string key{trimmed(line.substr(0, sign))};
-    for (char& c : key) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    absl::AsciiStrToLower(&key);
     std::string_view value = line.substr(sign + 1);
     value = trimmed(value.substr(0, std::min(value.find(" #"), value.find(" ;"))));
     const std::size_t indent = each.find_first_not_of(" \t");

@@ -1,5 +1,7 @@
 #include "ctl/shell/environment.h"
 
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_replace.h>
 #include <algorithm>
 #include <ostream>
 
@@ -55,12 +57,8 @@ void apply_defaults(const std::vector<Flag>& flags, const std::vector<std::strin
 }  // namespace
 
 std::string variable_name(std::string_view flag_name) {
-  std::string name{kPrefix};
-  for (const char c : flag_name) {
-    const bool is_lower = c >= 'a' && c <= 'z';
-    name += c == '-' ? '_' : is_lower ? static_cast<char>(c - 'a' + 'A') : c;
-  }
-  return name;
+  const std::string name = std::string{kPrefix}.append(flag_name);
+  return absl::StrReplaceAll(absl::AsciiStrToUpper(name), {{"-", "_"}});
 }
 
 std::string default_variable_name(std::string_view flag_name) {

@@ -1,8 +1,8 @@
 #include "ctl/shell/secrets.h"
 
+#include <absl/strings/ascii.h>
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <filesystem>
 
 #include <fmt/format.h>
@@ -17,12 +17,6 @@ namespace quorate::ctl {
 namespace {
 
 constexpr const char* kMask = "***";
-
-std::string in_lower_case(std::string_view text) {
-  std::string lower{text};
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return lower;
-}
 
 // "ann:***" for "ann:password"
 std::string masked_login(const std::string& login) {
@@ -68,7 +62,7 @@ std::vector<std::string> without_passwords(const std::vector<std::string>& items
 
 std::string without_secret(std::string_view name, const std::string& value) {
   if (pack::has_secret_key(value)) return kMask;
-  const std::string lower = in_lower_case(name);
+  const std::string lower = absl::AsciiStrToLower(std::string{name});
   const auto has = [&](const char* part) { return lower.find(part) != std::string::npos; };
   const bool names_secret = has("pass") || has("pwd") || has("secret") || has("token");
   if (names_secret && !value.empty() && !lower.ends_with("file")) return kMask;
@@ -132,7 +126,7 @@ std::string tls_contradiction_text(const std::string& endpoint) {
 Outcome<> check_plain_name(const std::string& path, std::string_view advice) {
   static constexpr auto kEndings = std::to_array<std::string_view>(
       {".aes", ".age", ".asc", ".cpt", ".crypt", ".enc", ".encrypted", ".gpg", ".pgp"});
-  const std::string lower = in_lower_case(path);
+  const std::string lower = absl::AsciiStrToLower(path);
   const auto ending =
       std::ranges::find_if(kEndings, [&](std::string_view each) { return lower.ends_with(each); });
   std::error_code ignored;

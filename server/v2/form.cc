@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 
+#include "common/text/comma_list.h"
 #include "common/text/url_escape.h"
 
 namespace quorate::v2 {
@@ -31,22 +32,15 @@ std::string_view take_token(std::string_view& text) {
   return token;
 }
 
-std::string_view trim(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\n\v\f\r";
-  const auto first = text.find_first_not_of(kBlanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kBlanks) - first + 1);
-}
-
 Error bad_media_type(std::string_view why) {
   return {Code::invalid_argument, "mime: " + std::string{why}};
 }
 
 // NAME=VALUE or NAME="VALUE", each behind a semicolon.
 bool are_parameters(std::string_view text) {
-  while (!(text = trim(text)).empty()) {
+  while (!(text = trimmed(text)).empty()) {
     if (text.front() != ';') return false;
-    text = trim(text.substr(1));
+    text = trimmed(text.substr(1));
     if (text.empty()) return true;
     if (take_token(text).empty() || !text.starts_with('=')) return false;
     text.remove_prefix(1);
@@ -90,7 +84,7 @@ void Form::add(std::string_view text) {
 
 Result<std::string> media_type(std::string_view content_type) {
   const auto end = std::min(content_type.find(';'), content_type.size());
-  std::string type{trim(content_type.substr(0, end))};
+  std::string type{trimmed(content_type.substr(0, end))};
   for (char& c : type) {
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c + 32);
   }

@@ -1,8 +1,8 @@
 #include "ctl/v3/commands/kv_requests.h"
 
+#include <absl/strings/ascii.h>
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <chrono>
 #include <ostream>
 #include <thread>
@@ -21,12 +21,6 @@ namespace {
 
 const std::string kFirstKey(1, '\0');  // a request cannot name the key ""
 constexpr std::chrono::seconds kCancelDelay{2};
-
-std::string upper(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-  return text;
-}
 
 Failure bad_feature(std::string text) {
   return {kExitBadFeature, std::move(text)};
@@ -110,11 +104,11 @@ Outcome<> set_order(pb::RangeRequest& request, const GetFlags& flags) {
                                                    {"MODIFY", pb::RangeRequest::MOD},
                                                    {"VALUE", pb::RangeRequest::VALUE},
                                                    {"VERSION", pb::RangeRequest::VERSION}}};
-  const std::string order = upper(flags.order);
+  const std::string order = absl::AsciiStrToUpper(flags.order);
   if (!order.empty() && order != "ASCEND" && order != "DESCEND") {
     return bad_feature("--order cannot be " + go_quoted(flags.order) + "; write ASCEND or DESCEND");
   }
-  const std::string name = upper(flags.sort_by);
+  const std::string name = absl::AsciiStrToUpper(flags.sort_by);
   const auto found = std::find_if(kTargets.begin(), kTargets.end(),
                                   [&](const Target& target) { return target.name == name; });
   if (found == kTargets.end()) {

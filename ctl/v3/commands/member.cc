@@ -1,4 +1,4 @@
-#include <cctype>
+#include <absl/strings/match.h>
 #include <ostream>
 
 #include <fmt/format.h>
@@ -96,9 +96,8 @@ class MemberAdd final : public ClientCommand {
   static Failure too_many(const std::vector<std::string>& args) {
     std::string text = "too many arguments";
     for (const std::string& arg : args) {
-      std::string start = arg.substr(0, 4);
-      for (char& c : start) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-      if (start == "http") text += ", did you mean --peer-urls=" + shell_word(arg);
+      if (!absl::StartsWithIgnoreCase(arg, "http")) continue;
+      text += ", did you mean --peer-urls=" + shell_word(arg);
     }
     return bad_args(std::move(text));
   }

@@ -1,5 +1,5 @@
+#include <absl/strings/ascii.h>
 #include <algorithm>
-#include <cctype>
 #include <chrono>
 #include <filesystem>
 #include <optional>
@@ -104,7 +104,7 @@ Outcome<> check_plain_object(SnapshotTarget& target, std::ostream& err) {
 // Only the flags choose the format, but other programs will trust the name.
 void warn_of_misleading_name(const std::string& target, const Packing& packing, std::ostream& err) {
   std::string ending = std::filesystem::path{target}.extension().string();
-  for (char& c : ending) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  absl::AsciiStrToLower(&ending);
   const auto is_among = [&](std::string_view endings) {
     return endings.find(' ' + ending + ' ') != std::string_view::npos;
   };

@@ -1,5 +1,7 @@
 #include "server/config/flags/environment.h"
 
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_replace.h>
 #include <algorithm>
 #include <set>
 
@@ -67,11 +69,8 @@ void apply_defaults(FlagSet& flags, const std::vector<std::string>& environment,
 }  // namespace
 
 std::string variable_name(std::string_view flag) {
-  std::string name{kPrefix};
-  for (const char c : flag) {
-    name += c == '-' ? '_' : static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
-  }
-  return name;
+  const std::string name = std::string{kPrefix}.append(flag);
+  return absl::StrReplaceAll(absl::AsciiStrToUpper(name), {{"-", "_"}});
 }
 
 std::string value_of(const std::vector<std::string>& environment, std::string_view variable) {

@@ -1,5 +1,5 @@
+#include <absl/strings/ascii.h>
 #include <algorithm>
-#include <cctype>
 
 #include <fmt/format.h>
 
@@ -113,9 +113,7 @@ class RoleList final : public ClientCommand {
 };
 
 Outcome<authpb::Permission::Type> permission_type(const std::string& text) {
-  std::string name = text;
-  std::transform(name.begin(), name.end(), name.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
+  const std::string name = absl::AsciiStrToUpper(text);
   authpb::Permission::Type type{};
   if (authpb::Permission::Type_Parse(name, &type)) return type;
   return bad_args("invalid permission type: " + text);

@@ -10,7 +10,6 @@ auth_lib = static_library(
   'grant.cc',
   'identify.cc',
   'interval_set.cc',
-  'jwt/base64url.cc',
   'jwt/jwt_tokens.cc',
   'jwt/key_file.cc',
   'jwt/password_claim.cc',

@@ -71,7 +71,7 @@ FOLDERS = {
     "server/v2": "common server/auth server/http server/membership server/net"
                       " server/peer server/replica server/v2store/auth server/v2store"
                       " server/audit",
-    "server/v3": "common common/grpc common/kube proto server/auth server/concurrency"
+    "server/v3": "common common/grpc common/kube common/pack proto server/auth server/concurrency"
                  " server/http server/inspect server/lease server/membership server/metrics"
                  " server/mvcc server/net server/replica server/ui server/watch"
                  " server/audit server/backend_port",

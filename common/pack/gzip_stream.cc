@@ -1,5 +1,7 @@
 #include "common/pack/gzip_stream.h"
 
+#include <array>
+#include <span>
 #include <utility>
 #include <zlib.h>
 
@@ -8,7 +10,7 @@
 namespace quorate::pack {
 namespace {
 
-constexpr std::size_t kGzipBufferBytes = 256 * 1024;
+constexpr std::size_t kGzipBufferBytes = 64 * 1024;
 constexpr int kGzipWindowBits = 16 + MAX_WBITS;  // 16: with gzip's header and checksum
 constexpr int kGzipMemoryLevel = 8;              // zlib's default
 
@@ -21,7 +23,7 @@ void set_zlib_input(z_stream& stream, std::string_view bytes) {
   stream.avail_in = static_cast<uInt>(bytes.size());
 }
 
-void set_zlib_output(z_stream& stream, std::string& buffer) {
+void set_zlib_output(z_stream& stream, std::span<char> buffer) {
   stream.next_out = reinterpret_cast<Bytef*>(buffer.data());
   stream.avail_out = static_cast<uInt>(buffer.size());
 }
@@ -49,8 +51,7 @@ Status Gzip::compress(std::string_view bytes, Step step) {
   return {};
 }
 
-Gunzip::Gunzip(Sink sink)
-    : sink_{std::move(sink)}, stream_{std::make_unique<z_stream>()}, buffer_(kGzipBufferBytes, 0) {
+Gunzip::Gunzip(Sink sink) : sink_{std::move(sink)}, stream_{std::make_unique<z_stream>()} {
   ENSURE(inflateInit2(stream_.get(), kGzipWindowBits) == Z_OK);
 }
 
@@ -59,17 +60,19 @@ Gunzip::~Gunzip() {
 }
 
 Status Gunzip::add(std::string_view bytes) {
+  // Each compressed gRPC request has a Gunzip of its own, so the buffer is not cleared.
+  std::array<char, kGzipBufferBytes> buffer;
   set_zlib_input(*stream_, bytes);
   do {
     if (is_at_end_) inflateReset(stream_.get());
-    set_zlib_output(*stream_, buffer_);
+    set_zlib_output(*stream_, buffer);
     const int state = inflate(stream_.get(), Z_NO_FLUSH);
     is_at_end_ = state == Z_STREAM_END;
     if (state == Z_MEM_ERROR) return Error{Code::resource_exhausted, "out of memory"};
     if (state != Z_OK && state != Z_BUF_ERROR && !is_at_end_) {
       return corrupt_gzip(stream_->msg != nullptr ? stream_->msg : zError(state));
     }
-    Status taken = sink_({buffer_.data(), buffer_.size() - stream_->avail_out});
+    Status taken = sink_({buffer.data(), buffer.size() - stream_->avail_out});
     if (!taken) return taken;
   } while (stream_->avail_in > 0 || (stream_->avail_out == 0 && !is_at_end_));
   return {};

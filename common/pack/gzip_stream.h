@@ -40,7 +40,6 @@ class Gunzip {
  private:
   Sink sink_;
   std::unique_ptr<z_stream_s> stream_;
-  std::string buffer_;
   bool is_at_end_ = false;  // of a stream
 };
 

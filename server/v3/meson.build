@@ -25,7 +25,6 @@ v3_lib = static_library(
   'large/event_memory.cc',
   'rpc/grpc_call.cc',
   'rpc/decompressor.cc',
-  'rpc/gunzip.cc',
   'rpc/inspection.cc',
   'rpc/lasting_calls.cc',
   'rpc/leader_gate.cc',
@@ -83,7 +82,7 @@ v3_lib = static_library(
   include_directories : root_inc,
   dependencies : [
     common_dep, proto_dep, message_dep, grpc_wire_dep, message_json_dep, net_dep, replica_dep,
-    metrics_dep, concurrency_dep, http_server_dep, inspect_dep, zlib_dep, audit_dep, kube_dep,
+    metrics_dep, concurrency_dep, http_server_dep, inspect_dep, pack_dep, audit_dep, kube_dep,
   ],
 )
 v3_dep = declare_dependency(

@@ -3,10 +3,28 @@
 #include <algorithm>
 #include <utility>
 
-#include "server/v3/rpc/gunzip.h"
+#include "common/pack/gzip_stream.h"
 #include "server/v3/rpc/offload.h"
 
 namespace quorate::v3 {
+
+Result<std::string> gunzip(std::string_view file, std::size_t bytes_max) {
+  const auto corrupt = [](const std::string& why) {
+    return Error{Code::internal, "grpc: failed to decompress the received message: " + why};
+  };
+  std::string out;
+  pack::Gunzip stream{[&out, bytes_max](std::string_view bytes) -> Status {
+    if (out.append(bytes).size() <= bytes_max) return {};
+    return Error{Code::resource_exhausted,
+                 "grpc: received message after decompression larger than max (" +
+                     std::to_string(bytes_max + 1) + " vs. " + std::to_string(bytes_max) + ")"};
+  }};
+  if (const Status added = stream.add(file); !added) {
+    return added.error().code == Code::data_loss ? corrupt("gzip: invalid data") : added.error();
+  }
+  if (!stream.finish()) return corrupt("unexpected EOF");
+  return out;
+}
 
 void Decompressor::add(const grpc::Frame& frame) {
   const std::size_t cost = sizeof(Message) + frame.message.size();

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "common/grpc/frame.h"
 #include "common/result.h"
@@ -14,6 +15,11 @@
 namespace quorate::v3 {
 
 class Offload;
+
+// Decompresses a whole gzip file (RFC 1952). Errors have the texts and codes of Go's gRPC:
+// ResourceExhausted if the result exceeds `bytes_max`, Internal if the file is corrupt or
+// truncated.
+[[nodiscard]] Result<std::string> gunzip(std::string_view file, std::size_t bytes_max);
 
 // Thread: main.
 class Decompressor {

@@ -1,5 +1,3 @@
-#include "server/v3/rpc/gunzip.h"
-
 #include <zlib.h>
 
 #include <doctest/doctest.h>

@@ -1,5 +1,6 @@
 #include "server/config/flags/file.h"
 
+#include <absl/strings/str_replace.h>
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
@@ -66,14 +67,9 @@ void refuse_odd_blanks(const std::string& text) {
 
 // A CR ends a line, as in etcd.
 std::string read_text(const std::string& path) {
-  const std::string bytes = read(path);
-  auto lines = decode_text(bytes, {.unifies_line_ends = true, .drops_later_marks = true});
-  if (!lines) refuse(fmt::format("error reading {}: {}", path, lines.error().message));
-  // Earlier releases took a CR within a line for text, and started on such a file.
-  const std::string text = *decode_text(bytes, {.drops_later_marks = true});
-  const bool needs_text =
-      text.find('\n') != std::string::npos && !parse_yaml(*lines) && parse_yaml(text);
-  return needs_text ? text : *lines;
+  auto text = decode_text(read(path), {.unifies_line_ends = true, .drops_later_marks = true});
+  if (!text) refuse(fmt::format("error reading {}: {}", path, text.error().message));
+  return *std::move(text);
 }
 
 YamlDocument parse(const std::string& text) {
@@ -308,7 +304,9 @@ bool protects_access(const std::string& key, const std::string& value) {
 class FileReader {
  public:
   FileReader(FlagSet& flags, const std::string& text) : flags_{flags}, places_{places_of(flags)} {
-    std::istringstream lines{text};
+    // YAML 1.1 also ends a line at these characters.
+    std::istringstream lines{
+        absl::StrReplaceAll(text, {{"\u0085", "\n"}, {"\u2028", "\n"}, {"\u2029", "\n"}})};
     for (std::string line; std::getline(lines, line);) lines_.push_back(std::move(line));
   }
 

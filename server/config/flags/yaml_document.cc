@@ -1,6 +1,4 @@
-// Releases up to 0.2 had a more lenient parser than libyaml, and their configuration files must
-// keep working. So mask_characters() hides the characters that libyaml refuses, and repair()
-// rewrites the few forms at which it stops.
+// libyaml refuses a few forms that etcd's YAML library or JSON allows. repair() rewrites them.
 #include "server/config/flags/yaml_document.h"
 
 #include <algorithm>
@@ -8,6 +6,8 @@
 #include <map>
 #include <set>
 #include <yaml.h>
+
+#include <fmt/format.h>
 
 #include "common/ensure.h"
 #include "common/text/utf8.h"
@@ -17,53 +17,6 @@ namespace {
 
 constexpr std::size_t kYamlDepthMax = 500;
 constexpr std::size_t kYamlRepairsMax = 1000;  // each one parses the text again
-// A masked character is the noncharacter U+FDD0, then the character's place in a private plane.
-constexpr std::string_view kMaskMark = "\xef\xb7\x90";
-constexpr char32_t kMaskPlane = 0xf0000;
-
-// Control characters, and those that only YAML 1.1 takes for line breaks.
-bool needs_mask(std::string_view rest) {
-  const char32_t code = utf8_character(rest);
-  if (code < 0x20) return code != '\t' && code != '\n' && !rest.starts_with("\r\n");
-  return (code >= 0x7f && code < 0xa0) || code == 0x2028 || code == 0x2029 || code == 0xfdd0 ||
-         code == 0xfeff || code == 0xfffe || code == 0xffff;
-}
-
-std::string mask_of(char32_t code) {
-  std::string mask{kMaskMark};
-  append_utf8(kMaskPlane + code, mask);
-  return mask;
-}
-
-std::string mask_characters(std::string_view text) {
-  std::string masked;
-  while (!text.empty()) {
-    const std::size_t length = utf8_length(text);
-    ENSURE(length > 0);
-    if (needs_mask(text)) {
-      masked += mask_of(utf8_character(text));
-    } else {
-      masked += text.substr(0, length);
-    }
-    text.remove_prefix(length);
-  }
-  return masked;
-}
-
-std::string unmask_characters(std::string_view text) {
-  std::string plain;
-  while (!text.empty()) {
-    const std::string_view next = text.starts_with(kMaskMark) ? text.substr(kMaskMark.size()) : "";
-    if (!next.empty() && utf8_length(next) == 4 && utf8_character(next) >= kMaskPlane) {
-      append_utf8(utf8_character(next) - kMaskPlane, plain);
-      text = next.substr(4);
-    } else {
-      plain += text.front();
-      text.remove_prefix(1);
-    }
-  }
-  return plain;
-}
 
 std::string string_of_libyaml(const void* text) {
   return text == nullptr ? "" : static_cast<const char*>(text);
@@ -95,10 +48,7 @@ class TreeBuilder {
   std::optional<YamlProblem> build() {
     while (document.nodes.empty() || !open_.empty()) {
       yaml_event_delete(&event_);
-      if (yaml_parser_parse(&parser_, &event_) == 0) {
-        return YamlProblem{string_of_libyaml(parser_.problem), parser_.problem_mark,
-                           string_of_libyaml(parser_.context), parser_.context_mark};
-      }
+      if (yaml_parser_parse(&parser_, &event_) == 0) return failure();
       if (auto problem = take_event()) return problem;
       if (open_.size() > kYamlDepthMax)
         return YamlProblem{"nesting is too deep", event_.start_mark};
@@ -113,6 +63,18 @@ class TreeBuilder {
 
  private:
   using Kind = YamlNode::Kind;
+
+  [[nodiscard]] YamlProblem failure() const {
+    if (parser_.error != YAML_READER_ERROR) {
+      return {string_of_libyaml(parser_.problem), parser_.problem_mark,
+              string_of_libyaml(parser_.context), parser_.context_mark};
+    }
+    // For a control character, libyaml has only the offset.
+    const unsigned char* const text = parser_.input.string.start;
+    const auto line = std::count(text, text + parser_.problem_offset, '\n');
+    return {fmt::format("{}; remove U+{:04X}", parser_.problem, parser_.problem_value),
+            {.index = SIZE_MAX, .line = static_cast<std::size_t>(line), .column = 0}};
+  }
 
   std::optional<YamlProblem> take_event() {
     const auto& data = event_.data;
@@ -146,7 +108,7 @@ class TreeBuilder {
     const bool is_plain = scalar.style == YAML_PLAIN_SCALAR_STYLE;
     const bool is_null = is_plain && tag.empty() && std::ranges::count(kNulls, text) > 0;
     YamlNode& node = add(is_null ? Kind::null : Kind::scalar, scalar.anchor);
-    if (!is_null) node.text = unmask_characters(text);
+    if (!is_null) node.text = text;
     node.is_quoted = tag == "!" || (tag.empty() && !is_plain);
   }
 
@@ -177,12 +139,10 @@ class TreeBuilder {
   std::map<std::string, const YamlNode*> anchors_;
 };
 
+// libyaml counts characters, not bytes.
 std::size_t offset_of(std::string_view text, const yaml_mark_t& mark) {
   std::size_t at = 0;
-  for (std::size_t line = 0; line < mark.line && at < text.size(); ++line) {
-    at = std::min(text.find('\n', at), text.size() - 1) + 1;
-  }
-  for (std::size_t column = 0; column < mark.column && at < text.size(); ++column) {
+  for (std::size_t index = 0; index < mark.index && at < text.size(); ++index) {
     at += utf8_length(text.substr(at));
   }
   return at;
@@ -202,10 +162,7 @@ bool repair(std::string& text, const YamlProblem& problem) {
   const std::size_t at = offset_of(text, problem.at);
   if (at >= text.size()) return false;
   const std::string line = text.substr(at, text.find_first_of("\r\n", at) - at);
-  const bool is_in_anchor =
-      problem.context.ends_with(" an anchor") || problem.context.ends_with(" an alias");
-  const bool lacks_flow_node = problem.context == "while parsing a flow node";
-  if (line.starts_with('\t') && !is_in_anchor) {
+  if (line.starts_with('\t')) {
     const std::size_t blanks = std::min(line.find_first_not_of(" \t"), line.size());
     if (!may_follow_tab(std::string_view{line}.substr(blanks), problem)) return false;
     text.replace(at, blanks, blanks, ' ');
@@ -213,28 +170,10 @@ bool repair(std::string& text, const YamlProblem& problem) {
     text.erase(at, 1);
   } else if (line.starts_with(':') && problem.what == "found unexpected ':'") {  // {key:}
     text.insert(at + 1, " ");
-  } else if (line.starts_with(':') && lacks_flow_node) {  // [localhost, ::1]
-    text.replace(at, 1, mask_of(':'));
-  } else if ((line.starts_with(',') && lacks_flow_node) ||
-             (line.starts_with(": ") && problem.what == "did not find expected key")) {
-    text.insert(at, "~");  // an empty item or key
-  } else if (is_in_anchor && line.find_first_of(" \t[]{},") != 0 && !line.empty()) {  // &tls.v1
-    text.replace(at, utf8_length(line), "_" + std::to_string(utf8_character(line)) + "_");
   } else {
     return false;
   }
   return true;
-}
-
-// Turns the directives before the document into comments, except for %TAG.
-void drop_directives(std::string& text) {
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find('\n', at), text.size());
-    if (text[at] == '%' && text.compare(at, 4, "%TAG") != 0) text[at] = '#';
-    const std::size_t first = text.find_first_not_of(" \t\r", at);
-    if (first < end && text[first] != '#' && text[first] != '%') return;
-    at = end + 1;
-  }
 }
 
 Error error_of(const YamlProblem& problem) {
@@ -291,14 +230,12 @@ std::string YamlNode::flattened() const {
 }
 
 Result<YamlDocument> parse_yaml(std::string_view text) {
-  std::string input = mask_characters(text);
-  drop_directives(input);
+  std::string input{text};
   for (std::size_t repairs = 0;; ++repairs) {
     TreeBuilder builder{input};
     const auto problem = builder.build();
     if (!problem) {
-      builder.document.rest =
-          unmask_characters(input.substr(offset_of(input, builder.end_of_root())));
+      builder.document.rest = input.substr(offset_of(input, builder.end_of_root()));
       builder.document.rest_line = builder.end_of_root().line + 1;
       return std::move(builder.document);
     }

@@ -235,19 +235,26 @@ TEST_CASE("of several merged maps, the first one wins") {
   CHECK(from_file("a: &a {name: a}\nb: &b {name: b}\n<<: [*a, *b]\n").member.name == "a");
 }
 
-TEST_CASE("forms that libyaml refuses, but that earlier releases have read, keep their meaning") {
+TEST_CASE("forms that libyaml refuses, but that etcd or JSON allows, keep their meaning") {
   for (const char* text :
-       {"# \x1b[0m \x7f \xc2\x92\nname: n1\n", "name: n1\n# old\u2028name: n2\n",
-        "name: 'n1'\n\t\n\t# comment\n", "\ufeff\ufeffname: n1\n", "\t{\"name\": \"n1\"}\n\t\n",
-        "name:\n  \tn1\n", "list:\n-\ta\nname: n1\n", "a: &n.1 n1\nname: *n.1\n",
-        "{name: n1, wal-dir:}", "%YAML 1.2\nname: n1\n", "a: \"\\'\"\nname: n1\n",
-        "name: n1\n---\n@ [\n", "# a\rb: c: d\nname: n1\n", "a: &x 1\nb: &x n1\nname: *x\n",
-        "a: &a {b: *a}\nname: n1\n"}) {
+       {"name: 'n1'\n\t\n\t# comment\n", "\ufeff\ufeffname: n1\n", "\t{\"name\": \"n1\"}\n\t\n",
+        "name:\n  \tn1\n", "list:\n-\ta\nname: n1\n", "{name: n1, wal-dir:}",
+        "a: \"\\'\"\nname: n1\n", "name: n1\n---\n@ [\n", "a: &x 1\nb: &x n1\nname: *x\n",
+        "# größe\u2028{name: n1, wal-dir:}", "# a\u2028wal-dir:\n\nname: n1\n"}) {
     CAPTURE(std::string{text});
     CHECK(from_file(text).member.name == "n1");
   }
-  CHECK(from_file("host-whitelist: [a, ::1]\n").http.host_whitelist == Texts{"::1", "a"});
-  CHECK(from_file("data-dir: a\x1b\u2028z\n").member.data_dir == "a\x1b\u2028z");
+}
+
+TEST_CASE("YAML that etcd refuses is refused with the line") {
+  for (const std::string line : {"# \x1b[0m", "data-dir: a\x7f", "cors: [a, ::1]", "cors: [a,,b]",
+                                 ": a", "a: &n.1 b", "# a\rb: c: d"}) {
+    const std::string number = line.find('\r') == std::string::npos ? "2" : "3";
+    CHECK_MESSAGE(error_of("name: größe\n" + line + '\n')
+                      .starts_with("error converting YAML to JSON: yaml: line " + number + ": "),
+                  line);
+  }
+  CHECK(error_of("# \x1b[0m\n").ends_with("control characters are not allowed; remove U+001B"));
 }
 
 TEST_CASE("each line after the end of the settings gets a warning") {

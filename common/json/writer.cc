@@ -8,16 +8,6 @@
 #include "common/text/utf8.h"
 
 namespace quorate::json {
-namespace {
-
-// The compiler turns this loop into vector instructions, which is_utf8() does not allow.
-bool is_ascii_text(std::string_view bytes) {
-  unsigned char all = 0;
-  for (const char c : bytes) all |= static_cast<unsigned char>(c);
-  return all < 0x80;
-}
-
-}  // namespace
 
 void append_base64_string(std::string_view bytes, std::string& out) {
   append_base64(bytes, out += '"');
@@ -27,7 +17,7 @@ void append_base64_string(std::string_view bytes, std::string& out) {
 void append_bytes_member(std::string_view name, std::string_view bytes, Appender& out,
                          Escape escape) {
   out << '"' << name;
-  if (is_ascii_text(bytes) || is_utf8(bytes)) return append_string(bytes, out << "\":", escape);
+  if (is_utf8(bytes)) return append_string(bytes, out << "\":", escape);
   out << "_base64\":" << text_of(Base64{bytes});
 }
 

@@ -1,5 +1,7 @@
 #include "common/text/utf8.h"
 
+#include <cstdint>
+#include <cstring>
 #include <iterator>
 
 #include <boost/locale/utf.hpp>
@@ -31,8 +33,12 @@ void append_utf8(char32_t code, std::string& out) {
 }
 
 bool is_utf8(std::string_view text) {
+  // Most text is ASCII, of which one test passes eight bytes.
+  constexpr std::uint64_t kHighBits = 0x8080'8080'8080'8080;
   while (!text.empty()) {
-    const std::size_t length = utf8_length(text);
+    std::uint64_t word = kHighBits;
+    if (text.size() >= sizeof word) std::memcpy(&word, text.data(), sizeof word);
+    const std::size_t length = (word & kHighBits) == 0 ? sizeof word : utf8_length(text);
     if (length == 0) return false;
     text.remove_prefix(length);
   }

@@ -1,44 +1,55 @@
 #include "ctl/transfer/settings_writer.h"
 
 #include <algorithm>
-#include <cctype>
-#include <cstdint>
-
-#include <fmt/format.h>
 
 #include "common/text/text_encoding.h"
 #include "common/text/utf8.h"
+#include "ctl/transfer/byte_set.h"
 
 namespace quorate::ctl::transfer {
 namespace {
 
+constexpr ByteSet kPlainInPropertyValue = kPrintableAscii.without("\\");
+constexpr ByteSet kPlainInPropertyName = kPlainInPropertyValue.without(" =:#!");
+constexpr ByteSet kInVariableName = kAlphanumeric.with("_.-");
+constexpr ByteSet kInUnquotedValue = kAlphanumeric.with("_-.,:/@%+=");
+constexpr ByteSet kInQuotedValue = ByteSet{' ', 0xff}.with("\n\t");
+constexpr ByteSet kPlainInShellQuotes = kAllBytes.without("\"\\$");
+
 bool has_any(std::string_view text, std::string_view characters) {
-  return text.find_first_of(characters) != std::string_view::npos;
+  return std::ranges::any_of(characters, [text](char c) { return text.find(c) != text.npos; });
 }
 
-bool is_alphanumeric_or(std::string_view text, std::string_view others) {
-  return std::ranges::all_of(text, [others](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || has_any(others, {&c, 1});
-  });
+void append_java_escape(char32_t unit, Appender& out) {
+  out << "\\u";
+  for (int shift = 12; shift >= 0; shift -= 4) out << "0123456789ABCDEF"[unit >> shift & 0xf];
 }
 
-// The characters of `special` get a backslash.
-void append_property_text(std::string_view text, std::string_view special, std::string& out) {
-  for (std::size_t at = 0; at < text.size(); at += utf8_length(text.substr(at))) {
-    const std::uint32_t code = utf8_character(text.substr(at));
-    // Readers skip spaces at the start, and editors remove those at the end.
-    const bool is_outer_space = code == ' ' && (at == 0 || at + 1 == text.size());
-    if (code == '\n' || code == '\r' || code == '\t') {
-      out += code == '\n' ? "\\n" : code == '\r' ? "\\r" : "\\t";
-    } else if (code > 0xffff) {
-      out += fmt::format("\\u{:04X}\\u{:04X}", 0xd7c0 + (code >> 10), 0xdc00 + (code & 0x3ff));
-    } else if (code < ' ' || code > '~' || is_outer_space) {
-      out += fmt::format("\\u{:04X}", code);
-    } else {
-      if (has_any(special, text.substr(at, 1))) out += '\\';
-      out += text[at];
-    }
+void escape_in_property(std::string_view character, Appender& out) {
+  const char first = character[0];
+  if (kPrintableAscii.has(first)) {
+    out << '\\' << first;
+  } else if (first == '\n' || first == '\r' || first == '\t') {
+    out << '\\' << (first == '\n' ? 'n' : first == '\r' ? 'r' : 't');
+  } else if (const char32_t code = utf8_character(character); code > 0xffff) {
+    append_java_escape(0xd7c0 + (code >> 10), out);
+    append_java_escape(0xdc00 + (code & 0x3ff), out);
+  } else {
+    append_java_escape(code, out);
   }
+}
+
+// Readers skip spaces at the start, and editors remove those at the end.
+void append_property_text(std::string_view text, const ByteSet& plain, std::string& out) {
+  constexpr std::string_view kOuterSpace = "\\u0020";
+  if (text.starts_with(' ')) {
+    out += kOuterSpace;
+    text.remove_prefix(1);
+  }
+  const bool ends_with_space = text.ends_with(' ');
+  if (ends_with_space) text.remove_suffix(1);
+  append_escaped(text, plain, out, escape_in_property);
+  if (ends_with_space) out += kOuterSpace;
 }
 
 // The readers have no escapes for these in common. A line loses a byte-order mark at its start.
@@ -53,41 +64,39 @@ bool has_control_character(std::string_view value) {
 void append_property(std::string_view name, std::string_view value, std::string& out) {
   // import takes a file that begins with one of these for another format.
   if (has_any(name.substr(0, 1), "{[-`<")) out += '\\';
-  append_property_text(name, "\\ =:#!", out);
+  append_property_text(name, kPlainInPropertyName, out);
   out += '=';
-  append_property_text(value, "\\", out);
+  append_property_text(value, kPlainInPropertyValue, out);
   out += '\n';
 }
 
 Result<Portability> append_variable(std::string_view name, std::string_view value,
                                     std::string& out) {
   const auto cannot = [](const char* why) { return Error{Code::invalid_argument, why}; };
-  if (!is_alphanumeric_or(name, "_.-") || name[0] == '-') {
+  if (!kInVariableName.has_all(name) || name[0] == '-') {
     return cannot("a name after the prefix may have only letters, digits, _, . and -");
   }
-  if (has_control_character(value)) return cannot("the value has a control character");
+  const bool needs_quotes = !kInUnquotedValue.has_all(value);
+  if (needs_quotes && has_control_character(value))
+    return cannot("the value has a control character");
   bool is_portable = !has_any(name, ".-") && !has_any(name.substr(0, 1), "0123456789");
   // Within single quotes, some readers take \' and \\ for escapes.
   const bool fits_single_quotes = !has_any(value, "'") && !value.ends_with('\\') &&
                                   value.find("\\\\") == std::string_view::npos;
-  std::string text;
-  if (is_alphanumeric_or(value, "_-.,:/@%+=")) {
-    text = value;
+  if (!needs_quotes) {
+    out.append(name).append("=").append(value).append("\n");
   } else if (fits_single_quotes) {
-    text = fmt::format("'{}'", value);
+    out.append(name).append("='").append(value).append("'\n");
   } else if (has_any(value, "`")) {  // a shell would run it, and only a shell knows its escape
     return cannot("the value has a backquote, and does not fit in single quotes");
   } else {
-    text = '"';
-    for (const char c : value) {
-      const bool is_special = c == '"' || c == '\\' || c == '$';
-      if (is_special) text += '\\';
-      text += c;
-      is_portable = is_portable && !is_special;
-    }
-    text += '"';
+    out.append(name).append("=\"");
+    append_escaped(value, kPlainInShellQuotes, out, [&](std::string_view special, Appender& to) {
+      to << '\\' << special;
+      is_portable = false;
+    });
+    out += "\"\n";
   }
-  out.append(name).append("=").append(text).append("\n");
   return is_portable ? Portability::portable : Portability::limited;
 }
 

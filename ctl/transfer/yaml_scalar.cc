@@ -9,11 +9,16 @@
 
 #include "common/text/printable.h"
 #include "common/text/utf8.h"
+#include "ctl/transfer/byte_set.h"
 
 namespace quorate::ctl::transfer {
 namespace {
 
 constexpr std::string_view kBlockIndent = "    ";
+constexpr ByteSet kInPlainScalar = kAlphanumeric.with("/_-.");
+constexpr ByteSet kInAsciiLines = kPrintableAscii.with("\n");
+constexpr ByteSet kPlainInSingleQuotes = kAllBytes.without("'");
+constexpr ByteSet kPlainInDoubleQuotes = kPrintableAscii.without("\"\\");
 
 // The words that YAML 1.1 reads as a boolean or as null.
 bool is_yaml_word(std::string_view text) {
@@ -26,30 +31,27 @@ bool is_yaml_word(std::string_view text) {
 
 // Every number and date begins with a digit, a sign or a dot. Some readers take e3 for one too.
 bool may_be_plain(std::string_view text) {
-  const auto is_simple = [](unsigned char c) {
-    return std::isalnum(c) != 0 || c == '/' || c == '_' || c == '-' || c == '.';
-  };
   return !text.empty() &&
          (std::isalpha(static_cast<unsigned char>(text[0])) != 0 || text[0] == '/') &&
          text.find_first_not_of("eE-0123456789") != std::string_view::npos &&
-         std::ranges::all_of(text, is_simple) && !is_yaml_word(text);
-}
-
-bool is_shown(char32_t code) {
-  return code < 0x80 ? code >= ' ' && code <= '~' : is_printable(code);
+         kInPlainScalar.has_all(text) && !is_yaml_word(text);
 }
 
 bool has_only_shown_lines(std::string_view text) {
-  for (; !text.empty(); text.remove_prefix(utf8_length(text))) {
-    if (text[0] != '\n' && !is_shown(utf8_character(text))) return false;
+  for (;; text.remove_prefix(utf8_length(text))) {
+    text.remove_prefix(kInAsciiLines.run(text));
+    if (text.empty()) return true;
+    if (!is_printable(utf8_character(text))) return false;
   }
-  return true;
 }
 
 // Editors remove blanks at the ends of lines, and empty lines at the end of a file.
 bool may_be_block(std::string_view text) {
-  return text[0] != ' ' && text[0] != '\n' && !text.ends_with(' ') && !text.ends_with("\n\n") &&
-         text.find(" \n") == std::string_view::npos;
+  if (text[0] == ' ' || text[0] == '\n' || text.ends_with(' ')) return false;
+  for (auto end = text.find('\n'); end != text.npos; end = text.find('\n', end + 1)) {
+    if (text[end - 1] == ' ') return false;
+  }
+  return !text.ends_with("\n\n");
 }
 
 void append_block(std::string_view text, std::string& out) {
@@ -64,25 +66,27 @@ void append_block(std::string_view text, std::string& out) {
 
 void append_single_quoted(std::string_view text, std::string& out) {
   out += '\'';
-  for (const char c : text) out.append(c == '\'' ? 2 : 1, c);
+  append_escaped(text, kPlainInSingleQuotes, out, [](auto, Appender& to) { to << "''"; });
   out += '\'';
 }
 
 // Unlike JSON, YAML has no pairs of surrogates.
+void escape_in_yaml(std::string_view character, Appender& out) {
+  const char first = character[0];
+  if (first == '"' || first == '\\') {
+    out << '\\' << first;
+  } else if (first == '\n' || first == '\r' || first == '\t') {
+    out << '\\' << (first == '\n' ? 'n' : first == '\r' ? 'r' : 't');
+  } else if (const std::uint32_t code = utf8_character(character); is_printable(code)) {
+    out << character;
+  } else {
+    out << (code <= 0xffff ? fmt::format("\\u{:04x}", code) : fmt::format("\\U{:08x}", code));
+  }
+}
+
 void append_double_quoted(std::string_view text, std::string& out) {
   out += '"';
-  for (std::size_t length = 0; !text.empty(); text.remove_prefix(length)) {
-    length = utf8_length(text);
-    const std::uint32_t code = utf8_character(text);
-    if (code == '"' || code == '\\') out += '\\';
-    if (is_shown(code)) {
-      out += text.substr(0, length);
-    } else if (code == '\n' || code == '\r' || code == '\t') {
-      out += code == '\n' ? "\\n" : code == '\r' ? "\\r" : "\\t";
-    } else {
-      out += code <= 0xffff ? fmt::format("\\u{:04x}", code) : fmt::format("\\U{:08x}", code);
-    }
-  }
+  append_escaped(text, kPlainInDoubleQuotes, out, escape_in_yaml);
   out += '"';
 }
 
@@ -90,7 +94,7 @@ void append_double_quoted(std::string_view text, std::string& out) {
 
 void append_yaml_scalar(std::string_view text, std::string& out) {
   const bool has_lines = text.find('\n') != std::string_view::npos;
-  const bool has_quotes = text.find_first_of("\"\\") != std::string_view::npos;
+  const bool has_quotes = text.find('"') != text.npos || text.find('\\') != text.npos;
   if (may_be_plain(text)) {
     out += text;
   } else if (has_lines && may_be_block(text) && has_only_shown_lines(text)) {

@@ -21,6 +21,9 @@ namespace {
 constexpr std::string_view kStandardTag = "tag:yaml.org,2002:";
 // Aliases within anchors can make a few lines stand for gigabytes.
 constexpr std::size_t kKeptBytesMax = std::size_t{64} << 20;
+// With its aliases expanded, a file may grow to this size, or by this factor if that is more.
+constexpr std::uint64_t kExpandedBytesMax = std::uint64_t{64} << 20;
+constexpr std::uint64_t kExpansionMax = 100;
 constexpr std::uint32_t kColonAndNoBreakSpace = 0x3ac2a0;  // in text copied from a web page
 // Spring's files have Maven's placeholders without quotes, "version: @project.version@", which YAML
 // forbids. libyaml gets two noncharacters, U+FDD0 and U+FDEF, in place of such an @.
@@ -151,6 +154,8 @@ class YamlParser {
         return parsed({Kind::end_stream, {}});
     }
   }
+
+  [[nodiscard]] std::uint64_t characters_read() const { return event_.end_mark.index; }
 
   // Fails if the text so far may as well be a .properties or .env file.
   [[nodiscard]] Status check_format() const {
@@ -300,6 +305,33 @@ std::span<const Token> take_value(std::span<const Token>& tokens) {
   return std::exchange(tokens, tokens.subspan(size)).first(size);
 }
 
+// The size of a file without aliases that has the same values. Each token counts with the names of
+// the maps around it, because --flatten repeats them in every key.
+class ExpandedSize {
+ public:
+  void add(const Token& token) {
+    const Level level = levels_.back();
+    bytes_ += sizeof token + token.text.size() + level.path_bytes;
+    if (token.kind == Kind::begin_list || token.kind == Kind::begin_map) {
+      levels_.push_back({level.path_bytes + name_bytes_, token.kind == Kind::begin_map});
+    } else if (token.kind == Kind::end_list || token.kind == Kind::end_map) {
+      levels_.pop_back();
+    }
+    name_bytes_ = level.is_map ? token.text.size() : 0;
+  }
+  [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
+
+ private:
+  struct Level {
+    std::uint64_t path_bytes = 0;
+    bool is_map = false;
+  };
+
+  std::uint64_t bytes_ = 0;
+  std::uint64_t name_bytes_ = 0;        // of the last token, if it can name the next value
+  std::vector<Level> levels_{Level{}};  // the root, and each open list or map
+};
+
 // Passes on the parser's tokens, and replaces aliases and merge keys (<<) by what they stand for.
 class YamlReader {
  public:
@@ -416,6 +448,7 @@ class YamlReader {
   }
 
   Status repeat(const ParsedToken& alias, const Output& output) {
+    has_aliases_ = true;
     const auto found = anchors_.find(alias.token.text);
     if (found != anchors_.end()) return emit_all(found->second, alias.line, output);
     return bad_line(alias.line, "unknown alias; put text that begins with * in quotes");
@@ -430,6 +463,13 @@ class YamlReader {
 
   Status emit(Token token, std::uint64_t line, const Output& output) {
     if (token.kind == Kind::merge_key) token.kind = Kind::text;  // it is not a key here
+    expanded_.add(token);
+    if (has_aliases_ && expanded_.bytes() > std::max(kExpandedBytesMax,
+                                                     kExpansionMax * parser_.characters_read())) {
+      return bad_line(line,
+                      "aliases expand the file to more than 64 MiB and 100 times its size; use "
+                      "fewer aliases");
+    }
     for (Node* copy : output.copies) {
       kept_bytes_ += sizeof token + token.text.size();
       if (kept_bytes_ > kKeptBytesMax) {
@@ -449,6 +489,8 @@ class YamlReader {
   Events& events_;
   std::map<std::string, Node> anchors_;
   std::size_t kept_bytes_ = 0;  // in this document
+  bool has_aliases_ = false;
+  ExpandedSize expanded_;
 };
 
 }  // namespace

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <array>
 #include <map>
-#include <set>
 #include <yaml.h>
 
 #include <fmt/format.h>
@@ -16,6 +15,8 @@ namespace quorate::config {
 namespace {
 
 constexpr std::size_t kYamlDepthMax = 500;
+// Aliases can make a few lines stand for gigabytes.
+constexpr std::size_t kYamlRepeatedBytesMax = std::size_t{1} << 20;
 constexpr std::size_t kYamlRepairsMax = 1000;  // each one parses the text again
 
 std::string string_of_libyaml(const void* text) {
@@ -83,7 +84,14 @@ class TreeBuilder {
       if (found == anchors_.end()) {
         return YamlProblem{"unknown anchor; quote a value that begins with *", event_.start_mark};
       }
-      attach(*found->second);
+      const YamlNode& node = *found->second;
+      repeated_bytes_ += node.expanded_bytes;
+      const bool contains_itself = std::ranges::count(open_, &node) > 0;
+      if (contains_itself || repeated_bytes_ > kYamlRepeatedBytesMax) {
+        return YamlProblem{"aliases repeat more than 1 MiB; use fewer aliases", event_.start_mark};
+      }
+      attach(node);
+      count_in_parent(node);
     } else if (event_.type == YAML_SCALAR_EVENT) {
       add_scalar();
     } else if (event_.type == YAML_SEQUENCE_START_EVENT) {
@@ -93,7 +101,9 @@ class TreeBuilder {
       open_.push_back(&add(Kind::map, data.mapping_start.anchor));
       open_.back()->is_flow = data.mapping_start.style == YAML_FLOW_MAPPING_STYLE;
     } else if (event_.type == YAML_SEQUENCE_END_EVENT || event_.type == YAML_MAPPING_END_EVENT) {
+      const YamlNode& node = *open_.back();
       open_.pop_back();
+      count_in_parent(node);
     } else if (event_.type == YAML_STREAM_END_EVENT) {
       add(Kind::null, nullptr);
     }
@@ -110,6 +120,13 @@ class TreeBuilder {
     YamlNode& node = add(is_null ? Kind::null : Kind::scalar, scalar.anchor);
     if (!is_null) node.text = text;
     node.is_quoted = tag == "!" || (tag.empty() && !is_plain);
+    node.expanded_bytes += text.size();
+    count_in_parent(node);
+  }
+
+  // Requires: `node` is complete.
+  void count_in_parent(const YamlNode& node) {
+    if (!open_.empty()) open_.back()->expanded_bytes += node.expanded_bytes;
   }
 
   YamlNode& add(Kind kind, const yaml_char_t* anchor) {
@@ -137,6 +154,7 @@ class TreeBuilder {
   yaml_event_t event_{};
   std::vector<YamlNode*> open_;  // the lists and maps around the next node
   std::map<std::string, const YamlNode*> anchors_;
+  std::size_t repeated_bytes_ = 0;
 };
 
 // libyaml counts characters, not bytes.
@@ -193,20 +211,19 @@ Error error_of(const YamlProblem& problem) {
                                  std::to_string(problem.context_at.line + 1) + ")");
 }
 
-// Visits each node once: aliases can make a few lines stand for gigabytes.
-void flatten(const YamlNode& node, std::size_t depth, std::set<const YamlNode*>& seen,
-             std::string& out) {
-  if (depth > kYamlDepthMax || !seen.insert(&node).second) return;
+// Aliases can nest deeper than the text does.
+void flatten(const YamlNode& node, std::size_t depth, std::string& out) {
+  if (depth > kYamlDepthMax) return;
   out += node.text;
   const char* separator = "";
   for (const YamlNode* item : node.items) {
     out += std::exchange(separator, node.is_flow ? ", " : "\n");
-    flatten(*item, depth + 1, seen, out.append("- "));
+    flatten(*item, depth + 1, out.append("- "));
   }
   for (const auto& [key, value] : node.entries) {
     out += std::exchange(separator, node.is_flow ? ", " : "\n");
-    flatten(*key, depth + 1, seen, out);
-    flatten(*value, depth + 1, seen, out.append(": "));
+    flatten(*key, depth + 1, out);
+    flatten(*value, depth + 1, out.append(": "));
   }
 }
 
@@ -223,9 +240,8 @@ std::optional<bool> YamlNode::boolean() const {
 }
 
 std::string YamlNode::flattened() const {
-  std::set<const YamlNode*> seen;
   std::string out;
-  flatten(*this, 0, seen, out);
+  flatten(*this, 0, out);
   return out;
 }
 

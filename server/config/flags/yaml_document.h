@@ -14,7 +14,7 @@
 
 namespace quorate::config {
 
-// An alias is a pointer to the node of its anchor, so a node may contain itself.
+// An alias is a pointer to the node of its anchor.
 struct YamlNode {
   enum class Kind : std::uint8_t { null, scalar, list, map };
 
@@ -25,6 +25,7 @@ struct YamlNode {
   bool is_flow = false;    // a list or a map in brackets
   std::vector<const YamlNode*> items{};
   std::vector<std::pair<const YamlNode*, const YamlNode*>> entries{};  // with duplicate keys
+  std::size_t expanded_bytes = 1;  // one for each node within it, and their text, also by aliases
 
   [[nodiscard]] bool is_null() const { return kind == Kind::null; }
   [[nodiscard]] bool is_scalar() const { return kind == Kind::scalar; }

@@ -235,6 +235,22 @@ TEST_CASE("of several merged maps, the first one wins") {
   CHECK(from_file("a: &a {name: a}\nb: &b {name: b}\n<<: [*a, *b]\n").member.name == "a");
 }
 
+TEST_CASE("aliases may repeat 1 MiB") {
+  const auto many = [](const std::string& item, int count) {
+    std::string list = "[";
+    for (int i = 0; i < count; ++i) list += item + ',';
+    return list + "]\n";
+  };
+  const std::string text = "a: &a " + std::string(1000, 'x') + '\n';
+  CHECK(error_of(text + "b: " + many("*a", 1000)) == "");
+  for (const std::string& file :
+       {text + "cors: " + many("*a", 1100), text + "b: &b {c: [*b]}\n",
+        "a: &a " + many("[]", 1000) + "b: " + many("*a", 1100),
+        "a: [&a " + many("x", 100) + ", &b " + many("*a", 100) + ", " + many("*b", 100) + "]"}) {
+    CHECK(error_of(file).ends_with(": aliases repeat more than 1 MiB; use fewer aliases"));
+  }
+}
+
 TEST_CASE("forms that libyaml refuses, but that etcd or JSON allows, keep their meaning") {
   for (const char* text :
        {"name: 'n1'\n\t\n\t# comment\n", "\ufeff\ufeffname: n1\n", "\t{\"name\": \"n1\"}\n\t\n",

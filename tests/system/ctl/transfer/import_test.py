@@ -309,6 +309,29 @@ class ImportTest(StoreCase):
                             ("<<: " + "[" * 500, "nested more than")):
             self.assertIn(words, self.refused(3, "import", "--flatten", stdin=text.encode()))
 
+    def test_aliases_cannot_make_a_small_file_huge(self):
+        def many(item, count):
+            return f"[{','.join([item] * count)}]"
+        text = f"a: &a {'x' * 20_000}\n"
+        for kind, file in {
+            "values": f"a: &a {many('x', 1000)}\nb: {many('*a', 10_000)}",
+            "no values": f"a: &a {many('[]', 1000)}\nb: {many('*a', 10_000)}",
+            "long values": f"{text}b: {many('*a', 5000)}",
+            "long paths": f"{text}b: {'{*a : ' * 10}{many('x', 500)}{'}' * 10}",
+            "documents": "".join(f"---\n{text}b{n}: {many('*a', 1000)}\n" for n in range(5)),
+        }.items():
+            with self.subTest(kind):
+                self.assertRegex(self.refused(3, "import", "--flatten", stdin=file.encode()),
+                                 r"line \d+: aliases expand the file to more than 64 MiB")
+        self.assertEqual(self.pairs(), {})
+
+    def test_a_large_file_may_have_many_aliases(self):
+        text = f"- {{key: first, value: &a {'x' * 2000}}}\n" + "".join(
+            f"- {{key: k{n:05}, value: *a}}\n" for n in range(40_000))
+        done = self.run_ctl("import", "--dry-run", stdin=text.encode())
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertRegex(done.stdout.decode(), "40,?001 keys")
+
     def flatten(self, text, *words):
         return self.ctl("import", "--flatten", "--prefix=app/", *words, stdin=text.encode())
 

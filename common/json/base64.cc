@@ -1,12 +1,15 @@
 #include "common/json/base64.h"
 
-#include <absl/strings/ascii.h>
 #include <absl/strings/escaping.h>
 #include <absl/strings/str_replace.h>
 #include <algorithm>
+#include <cstdint>
 
 namespace quorate::json {
 namespace {
+
+constexpr std::string_view kAlphabet =
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 bool is_line_break(char c) {
   return c == '\n' || c == '\r';
@@ -23,8 +26,7 @@ std::size_t error_offset(std::string_view text) {
   std::size_t digits = 0;
   for (; at < text.size() && text[at] != '='; ++at) {
     if (is_line_break(text[at])) continue;
-    const bool is_sign = std::string_view{"+/-_"}.find(text[at]) != std::string_view::npos;
-    if (!is_sign && !absl::ascii_isalnum(static_cast<unsigned char>(text[at]))) return at;
+    if (kAlphabet.find(text[at]) == text.npos && text[at] != '-' && text[at] != '_') return at;
     ++digits;
   }
   if (at == text.size()) return at - 1;  // the last group has only one digit
@@ -39,8 +41,20 @@ std::size_t error_offset(std::string_view text) {
 
 }  // namespace
 
+// Abseil's encoder cannot append, so it would allocate a string for each key of a response.
 void append_base64(std::string_view bytes, std::string& out) {
-  out += absl::Base64Escape({bytes.data(), bytes.size()});
+  std::size_t to = out.size();
+  out.resize(to + (bytes.size() + 2) / 3 * 4, '=');
+  const auto byte = [&bytes](std::size_t i) -> std::uint32_t {
+    return i < bytes.size() ? static_cast<unsigned char>(bytes[i]) : 0;
+  };
+  for (std::size_t from = 0; from < bytes.size(); from += 3) {
+    const std::uint32_t group = byte(from) << 16 | byte(from + 1) << 8 | byte(from + 2);
+    out[to++] = kAlphabet[group >> 18];
+    out[to++] = kAlphabet[group >> 12 & 63];
+    if (from + 1 < bytes.size()) out[to++] = kAlphabet[group >> 6 & 63];
+    if (from + 2 < bytes.size()) out[to++] = kAlphabet[group & 63];
+  }
 }
 
 std::optional<std::size_t> decode_base64(std::string_view text, std::string& out) {

@@ -37,7 +37,9 @@ ARGUMENTS = {"founding": [], "mistakes": ["--seeds", "3000"], "invariants": []}
 LIBRARIES = [ROOT / "build/release/tests/libdoctest_main.a",
              ROOT / "build/release/server/membership/libmembership.a",
              ROOT / "build/release/common/libcommon.a",
-             "-lssl", "-lcrypto", "-lfmt", "-lresolv", "-pthread"]
+             "-lssl", "-lcrypto", "-lfmt", "-lresolv", "-pthread",
+             *subprocess.check_output(["pkg-config", "--libs", "absl_strings", "absl_time",
+                                       "libutf8proc"], text=True).split()]
 
 # The name, the correct code, which must occur once, and the wrong code.
 OF_FOUNDING = [

@@ -109,7 +109,7 @@ FOLDERS = {
     "ctl/offline": "common common/boltfile proto ctl/shell ctl/v3/output server/backup"
                    " common/pack common/s3 server/datadir server/membership server/v2store",
     "ctl/migrate": "common common/client proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client server/config"
-                   " common/dial common/grpc common/tls ctl/transfer server/datadir",
+                   " common/dial common/grpc common/tls ctl/browse ctl/transfer server/datadir",
     "ctl/browse": "common common/client common/pack proto ctl/offline ctl/shell ctl/v3"
                   " common/kube ctl/v3/client ctl/v3/output",
     "ctl/keys": "common common/client proto ctl/browse ctl/shell ctl/v3 ctl/v3/client"

@@ -15,8 +15,9 @@ constexpr std::size_t kBatchBytesMax = std::size_t{1} << 20;
 
 const std::string& key_of_step(const pb::TxnRequest& steps, int index) {
   const pb::TxnRequest& step = steps.success(index).request_txn();
-  return step.compare().empty() ? step.success(0).request_delete_range().key()
-                                : step.compare(0).key();
+  if (!step.compare().empty()) return step.compare(0).key();
+  const pb::RequestOp& write = step.success(0);
+  return write.has_request_put() ? write.request_put().key() : write.request_delete_range().key();
 }
 
 // gRPC has the same words for a request and for a response that is too large. After the latter, the
@@ -32,14 +33,41 @@ pb::TxnRequest merge_steps(const pb::TxnRequest& steps, int begin, int end) {
   return request;
 }
 
+// The writing of one batch.
+struct Writing {
+  Store& store;
+  Plan::Report report;
+  Plan::Written written;
+  bool may_have_written = false;
+
+  Status write_batch(const pb::TxnRequest& batch);
+  Status settle(const pb::TxnRequest& steps, int begin, int end, Result<pb::TxnResponse> response);
+  Result<pb::TxnResponse> put_alone(const pb::PutRequest& put);
+};
+
+// A Put is a few bytes shorter than its transaction, so it can store whatever `put` can.
+Result<pb::TxnResponse> Writing::put_alone(const pb::PutRequest& put) {
+  const auto done = store.client().call(rpc::kPut, put, store.deadline());
+  if (!done) return Error{done.error().code, v3::error_text(done.error())};
+  pb::TxnResponse response;
+  response.set_succeeded(true);
+  return response;
+}
+
 // Takes the response to the steps from `begin` to `end`. If the server has refused them, it has
 // made none, and each half gets a try of its own.
-Status settle_steps(Store& store, const pb::TxnRequest& steps, int begin, int end,
-                    const Result<pb::TxnResponse>& response, Plan::Report report,
-                    Plan::Written written) {
+Status Writing::settle(const pb::TxnRequest& steps, int begin, int end,
+                       Result<pb::TxnResponse> response) {
+  const pb::TxnRequest& first = steps.success(begin).request_txn();
+  if (end - begin == 1 && result_of(response) == StepResult::too_large && first.compare().empty() &&
+      first.success(0).has_request_put()) {
+    response = put_alone(first.success(0).request_put());
+  }
   const std::optional<StepResult> result = result_of(response);
-  if (!result ||
-      (!response && may_have_lost_response(steps.success(begin).request_txn(), response.error()))) {
+  if (result == StepResult::done || (!result && v3::is_outcome_unknown(response.error()))) {
+    may_have_written = true;
+  }
+  if (!result || (!response && may_have_lost_response(first, response.error()))) {
     return Error{response.error().code,
                  fmt::format("stopped at {}: {}", Style{}.key(key_of_step(steps, begin)),
                              response.error().message)};
@@ -50,8 +78,7 @@ Status settle_steps(Store& store, const pb::TxnRequest& steps, int begin, int en
     return done;
   }
   const auto write = [&](int from, int to) {
-    return settle_steps(store, steps, from, to, store.txn(merge_steps(steps, from, to)), report,
-                        written);
+    return settle(steps, from, to, store.txn(merge_steps(steps, from, to)));
   };
   const int middle = begin + (end - begin) / 2;
   if (Status done = write(begin, middle); !done) return done;
@@ -62,13 +89,13 @@ Status settle_steps(Store& store, const pb::TxnRequest& steps, int begin, int en
 // may be in flight then. The server checks the permissions of a branch that never runs, too.
 bool may_be_denied(Store& store, const std::vector<pb::TxnRequest>& requests) {
   if (requests.size() < 2 || !requests.front().compare().empty()) return false;
+  if (!requests.front().success(0).has_request_delete_range()) return false;
   pb::TxnRequest probe;
   for (const pb::TxnRequest& each : requests) probe.mutable_failure()->MergeFrom(each.success());
   return !store.txn(probe);  // any other refusal leaves the permissions unknown
 }
 
-Status write_batch(Store& store, const pb::TxnRequest& batch, Plan::Report report,
-                   Plan::Written written) {
+Status Writing::write_batch(const pb::TxnRequest& batch) {
   std::vector<pb::TxnRequest> requests;
   for (const pb::RequestOp& each : batch.success()) {
     requests.push_back(merge_steps(each.request_txn(), 0, each.request_txn().success_size()));
@@ -78,17 +105,17 @@ Status write_batch(Store& store, const pb::TxnRequest& batch, Plan::Report repor
   if (may_be_denied(store, requests)) {
     for (; done && index < batch.success_size(); ++index) {
       const pb::TxnRequest& steps = batch.success(index).request_txn();
-      done = settle_steps(store, steps, 0, steps.success_size(),
-                          store.txn(requests[static_cast<std::size_t>(index)]), report, written);
+      done = settle(steps, 0, steps.success_size(),
+                    store.txn(requests[static_cast<std::size_t>(index)]));
     }
     return done;
   }
   for (auto& response : v3::send_each(store.client(), requests, store.timeout())) {
     const pb::TxnRequest& steps = batch.success(index++).request_txn();
-    if (!done && result_of(response) != StepResult::done) continue;
+    const auto result = result_of(response);
+    if (!done && result && result != StepResult::done) continue;
     if (!response) response = Error{response.error().code, v3::error_text(response.error())};
-    const Status settled =
-        settle_steps(store, steps, 0, steps.success_size(), response, report, written);
+    const Status settled = settle(steps, 0, steps.success_size(), std::move(response));
     if (done) done = settled;
   }
   return done;
@@ -114,22 +141,40 @@ std::optional<StepResult> result_of(const Result<pb::TxnResponse>& response) {
   return std::nullopt;
 }
 
-Status Plan::add_put(Subject subject, const std::string& key, std::int64_t mod_revision,
-                     const std::string& value, std::optional<std::int64_t> lease) {
-  pb::TxnRequest step;
-  *step.add_compare() = unchanged(key, mod_revision);
-  pb::PutRequest& put = *step.add_success()->mutable_request_put();
-  put.set_key(key);
-  put.set_value(value);
-  put.set_lease(lease.value_or(0));
-  put.set_ignore_lease(!lease);
-  return add(subject, std::move(step));
+Subject Totals::add(const Difference& change) {
+  const auto [before, after] = change;
+  if (after == nullptr) {
+    ++deleted;
+    growth.add_deletion(before->key.size());
+  } else {
+    ++(before == nullptr ? created : changed);
+    growth.add_put(after->key.size() + after->value.size());
+  }
+  const auto is_object = [](const Entry* entry) {
+    return entry != nullptr && v3::is_kube_object(entry->key, entry->value);
+  };
+  if (!is_object(before) && !is_object(after)) return Subject::key;
+  has_objects = true;
+  return Subject::kube_object;
 }
 
-Status Plan::add_deletion(Subject subject, const std::string& key, std::int64_t mod_revision) {
+Status Plan::add_change(Subject subject, const Difference& change, Guard guard) {
+  const auto [before, after] = change;
   pb::TxnRequest step;
-  *step.add_compare() = unchanged(key, mod_revision);
-  step.add_success()->mutable_request_delete_range()->set_key(key);
+  if (guard == Guard::unchanged) {
+    *step.add_compare() = unchanged(change.key(), before == nullptr ? 0 : before->mod_revision);
+  }
+  if (after == nullptr) {
+    step.add_success()->mutable_request_delete_range()->set_key(before->key);
+    return add(subject, std::move(step));
+  }
+  pb::PutRequest& put = *step.add_success()->mutable_request_put();
+  put.set_key(after->key);
+  put.set_value(after->value);
+  const bool keeps_lease = after->lease != 0 && before != nullptr && before->lease == after->lease;
+  // No valid put has both `ignore_lease` and a lease. Until grant_leases(), that stands for a TTL.
+  put.set_ignore_lease(keeps_lease || after->new_ttl > 0);
+  put.set_lease(put.ignore_lease() ? after->new_ttl : after->lease);
   return add(subject, std::move(step));
 }
 
@@ -137,8 +182,9 @@ Status Plan::add(Subject subject, pb::TxnRequest step, std::size_t response_byte
   const int operations = std::max(step.compare_size(), step.success_size());
   const std::size_t bytes = step.ByteSizeLong() + response_bytes;
   const std::size_t transactions = batch_.txns().size() + (batch_.needs_new_txn(subject) ? 1 : 0);
+  const bool is_full = order_ == v3::TxnOrder::kept && transactions > v3::kTransactionsInFlightMax;
   if (batch_operations_ + operations > kOperationsMax || batch_bytes_ + bytes > kBatchBytesMax ||
-      transactions > v3::kTransactionsInFlightMax) {
+      is_full || (has_barrier_ && transactions > 1)) {
     if (Status closed = close_batch(); !closed) return closed;
   }
   batch_.add(subject, std::move(step));
@@ -148,24 +194,49 @@ Status Plan::add(Subject subject, pb::TxnRequest step, std::size_t response_byte
 }
 
 Status Plan::close_batch() {
-  if (batch_.txns().empty()) return {};
+  has_barrier_ = false;
+  if (batch_operations_ == 0) return {};
   pb::TxnRequest batch;
   for (auto& steps : batch_.txns()) {
+    if (steps.empty()) continue;
     pb::TxnRequest& txn = *batch.add_success()->mutable_request_txn();
     for (pb::TxnRequest& step : steps) *txn.add_success()->mutable_request_txn() = std::move(step);
   }
-  batch_ = v3::ObjectSplitter<pb::TxnRequest>{v3::TxnOrder::kept};
+  batch_ = v3::ObjectSplitter<pb::TxnRequest>{order_};
   batch_operations_ = 0;
   batch_bytes_ = 0;
   return batches_.add(batch.SerializeAsString());
 }
 
+Status Plan::grant_leases(pb::TxnRequest& batch, v3::WriteLeases& leases) const {
+  const auto now = std::chrono::steady_clock::now();
+  const auto age = std::chrono::floor<std::chrono::seconds>(now - ttls_start_.value_or(now));
+  for (pb::RequestOp& txn : *batch.mutable_success()) {
+    for (pb::RequestOp& step : *txn.mutable_request_txn()->mutable_success()) {
+      pb::RequestOp& write = *step.mutable_request_txn()->mutable_success(0);
+      if (!write.request_put().ignore_lease() || write.request_put().lease() == 0) continue;
+      pb::PutRequest& put = *write.mutable_request_put();
+      const auto lease = leases.lease_for(std::max<std::int64_t>(put.lease() - age.count(), 1));
+      if (!lease) return Error{lease.error().code, v3::error_text(lease.error())};
+      put.set_lease(*lease);
+      put.set_ignore_lease(false);
+    }
+  }
+  return {};
+}
+
 Status Plan::carry_out(Store& store, Report report, Written written) {
   if (Status closed = close_batch(); !closed) return closed;
   return batches_.for_each([&](const std::string& bytes) -> Status {
-    const auto batch = grpc::parse_message<pb::TxnRequest>(bytes);
+    auto batch = grpc::parse_message<pb::TxnRequest>(bytes);
     if (!batch) return batch.error();
-    return write_batch(store, *batch, report, written);
+    v3::WriteLeases leases{store.client(), store.timeout()};
+    Writing writing{store, report, written};
+    Status done = grant_leases(*batch, leases);
+    if (done) done = writing.write_batch(*batch);
+    if (!writing.may_have_written) leases.revoke();
+    may_have_written_ = may_have_written_ || writing.may_have_written;
+    return done;
   });
 }
 

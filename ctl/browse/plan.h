@@ -8,14 +8,13 @@
 #include <string>
 
 #include "common/function_ref.h"
+#include "ctl/browse/read/comparison.h"
 #include "ctl/browse/read/spool.h"
 #include "ctl/browse/read/store.h"
 #include "ctl/v3/client/kube_objects.h"
+#include "ctl/v3/client/write_leases.h"
 
 namespace quorate::ctl::browse {
-
-// Servers allow this many operations in a transaction unless they are told otherwise.
-inline constexpr int kOperationsMax = 128;
 
 enum class StepResult : std::uint8_t {
   done,
@@ -33,19 +32,40 @@ enum class StepResult : std::uint8_t {
 
 using v3::Subject;
 
+// What a plan will write.
+struct Totals {
+  std::int64_t created = 0;
+  std::int64_t changed = 0;
+  std::int64_t deleted = 0;
+  bool has_objects = false;  // of Kubernetes
+  v3::Growth growth;
+
+  // Counts the write that turns `before` into `after`.
+  Subject add(const Difference& change);
+  [[nodiscard]] std::int64_t writes() const { return created + changed + deleted; }
+  [[nodiscard]] bool separates_objects() const { return has_objects && writes() > 1; }
+};
+
+// Whether a write is made only if its key is still as it was read.
+enum class Guard : bool { none, unchanged };
+
 class Plan {
  public:
   // A large plan goes into a file without a name in `directory`.
-  explicit Plan(std::string directory) : batches_{std::move(directory)} {}
+  explicit Plan(std::string directory, v3::TxnOrder order = v3::TxnOrder::kept)
+      : order_{order}, batches_{std::move(directory)} {}
 
-  // Each write is made only if the key still has `mod_revision`; 0 means that the key is missing.
-  // Without `lease`, the key keeps its lease. That needs no right to the lease's other keys.
-  Status add_put(Subject subject, const std::string& key, std::int64_t mod_revision,
-                 const std::string& value, std::optional<std::int64_t> lease);
-  Status add_deletion(Subject subject, const std::string& key, std::int64_t mod_revision);
+  // Adds the write that turns `before` into `after`. A key that keeps its lease needs no right to
+  // the lease's other keys. The lease for a `new_ttl` is granted just before its batch, because an
+  // earlier one might have expired by then.
+  Status add_change(Subject subject, const Difference& change, Guard guard);
   // The conditions and writes of a step stay in one transaction. Its report names the key of its
-  // first condition. Requires: a step without conditions is a deletion.
+  // first condition, or else of its write.
   Status add(Subject subject, pb::TxnRequest step, std::size_t response_bytes = 0);
+  // No later step takes effect before an earlier one. They may still share a transaction.
+  void add_barrier() { has_barrier_ = true; }
+  // Each `new_ttl` has been running since `start`, so its lease gets only the time that is left.
+  void start_ttls_at(EventLoop::Instant start) { ttls_start_ = start; }
 
   // Makes the writes, and reports each step. `written` gets the response of each transaction that
   // has succeeded, in the order of the steps. An error of these two ends the run. Any other error
@@ -55,12 +75,19 @@ class Plan {
   using Written = FunctionRef<Status(const pb::TxnResponse& response)>;
   Status carry_out(Store& store, Report report, Written written);
   Status carry_out(Store& store, Report report);
+  // True once a write has succeeded, or has failed in a way that leaves its outcome open.
+  [[nodiscard]] bool may_have_written() const { return may_have_written_; }
 
  private:
   Status close_batch();
+  Status grant_leases(pb::TxnRequest& batch, v3::WriteLeases& leases) const;
 
+  const v3::TxnOrder order_;
+  std::optional<EventLoop::Instant> ttls_start_;
+  bool may_have_written_ = false;
   // The steps of the transactions that will be in flight together.
-  v3::ObjectSplitter<pb::TxnRequest> batch_{v3::TxnOrder::kept};
+  v3::ObjectSplitter<pb::TxnRequest> batch_{order_};
+  bool has_barrier_ = false;  // within `batch_`
   int batch_operations_ = 0;
   std::size_t batch_bytes_ = 0;
   Spool batches_;  // those before it; a batch nests its transactions, and they nest their steps

@@ -25,6 +25,7 @@ namespace {
 
 constexpr std::int64_t kListedStepsMax = 40;  // without --dry-run
 constexpr const char* kNothingChanged = ". Nothing was changed";
+constexpr const char* kLeaseIsGone = "its lease is gone";
 
 struct UndoOptions {
   std::int64_t revision = 0;
@@ -81,13 +82,13 @@ class Undoing {
                                         kNothingChanged};
     }
     if (has_words_) print_sum();
-    if (has_objects_ && writes() > 1) {
+    if (totals_.separates_objects()) {
       words_.flush();
       v3::note_separate_revisions("undo", run_.context.err());
     }
     if (options_.time || writes() + skips_ == 0) note_included_change(scope);
     if (!neighbour_.empty()) run_.warn_of_neighbour(scope.prefix, neighbour_);
-    Status done = run_.store().check_quota(growth_);
+    Status done = run_.store().check_quota(totals_.growth);
     if (!done) done = Error{done.error().code, done.error().message + kNothingChanged};
     if (done && !options_.is_dry_run && writes() > 0) done = confirm_and_write();
     if (run_.style.is_json) end_json();
@@ -103,7 +104,7 @@ class Undoing {
   }
 
  private:
-  [[nodiscard]] std::int64_t writes() const { return creations_ + changes_ + deletions_; }
+  [[nodiscard]] std::int64_t writes() const { return totals_.writes(); }
 
   [[nodiscard]] bool selects(const std::string& key) const {
     return !options_.pattern || options_.pattern->matches(key);
@@ -192,61 +193,40 @@ class Undoing {
         counted(std::ssize(past.changes), "change"), earliest - 1);
   }
 
-  // Call for each write of the plan.
-  Subject note_subject(const Difference& difference) {
-    const auto is_object = [](const Entry* entry) {
-      return entry != nullptr && v3::is_kube_object(entry->key, entry->value);
-    };
-    const auto [old, present] = difference;
-    if (!is_object(old) && !is_object(present)) return Subject::key;
-    has_objects_ = true;
-    return Subject::kube_object;
-  }
-
   Status plan_step(const Difference& difference) {
     const auto [old, present] = difference;
-    const std::string& key = difference.key();
-    const std::int64_t mod_revision = present == nullptr ? 0 : present->mod_revision;
     if (old == nullptr) {
-      const Subject subject = note_subject(difference);
-      show_step("delete", key, present->lease == 0 ? "" : "it has a lease", deletions_);
-      growth_.add_deletion(key.size());
-      return options_.is_dry_run ? Status{} : plan_.add_deletion(subject, key, mod_revision);
+      return add_step("delete", {present, nullptr}, present->lease == 0 ? "" : "it has a lease");
     }
-    std::int64_t lease = old->lease;
-    const auto left = lease == 0 ? Result<std::int64_t>{0} : run_.store().seconds_left(lease);
+    const char* const action = present == nullptr ? "create" : "change";
+    const auto left =
+        old->lease == 0 ? Result<std::int64_t>{0} : run_.store().seconds_left(old->lease);
     if (!left) return left.error();
-    const char* const note = *left < 0 ? "its lease is gone" : "";
-    if (*left < 0) {
-      if (present != nullptr && present->value == old->value) return {};
-      if (!options_.ignores_gone_leases) {
-        show_step("skip", key, note, skips_);
-        return {};
-      }
-      lease = present == nullptr ? 0 : present->lease;
+    if (*left >= 0) return add_step(action, {present, old}, "");
+    if (present != nullptr && present->value == old->value) return {};
+    if (!options_.ignores_gone_leases) {
+      ++skips_;
+      show_step("skip", old->key, kLeaseIsGone);
+      return {};
     }
-    if (present == nullptr) {
-      show_step("create", key, note, creations_);
-    } else {
-      show_step("change", key, note, changes_);
-    }
-    const Subject subject = note_subject(difference);
-    growth_.add_put(key.size() + old->value.size());
-    if (options_.is_dry_run) return {};
-    const bool keeps_lease = lease != 0 && present != nullptr && present->lease == lease;
-    return plan_.add_put(subject, key, mod_revision, old->value,
-                         keeps_lease ? std::nullopt : std::optional{lease});
+    Entry restored = *old;
+    restored.lease = present == nullptr ? 0 : present->lease;
+    return add_step(action, {present, &restored}, kLeaseIsGone);
   }
 
-  void show_step(const char* action, const std::string& key, std::string_view note,
-                 std::int64_t& count) {
-    ++count;
+  Status add_step(const char* action, const Difference& change, std::string_view note) {
+    const Subject subject = totals_.add(change);
+    show_step(action, change.key(), note);
+    return options_.is_dry_run ? Status{} : plan_.add_change(subject, change, Guard::unchanged);
+  }
+
+  void show_step(std::string_view action, const std::string& key, std::string_view note) {
     // A skipped key is always named, because the user has to deal with it.
-    const bool is_listed = &count == &skips_ || writes() <= kListedStepsMax;
+    const bool is_listed = action == "skip" || writes() <= kListedStepsMax;
     if (run_.style.is_json) {
       json_.add(shown_object()
                     .add_bytes("key", key)
-                    .add_unless_empty("action", std::string_view{action})
+                    .add_unless_empty("action", action)
                     .add_unless_empty("note", note));
     } else if (options_.is_dry_run || is_listed) {
       progress_.clear();
@@ -267,8 +247,8 @@ class Undoing {
     } else {
       words_ << fmt::format(
           "From revision {} back to {}{}: {} to create, {} to change, {} to delete.\n", newest_,
-          backup_ != nullptr ? "the backup's " : "", options_.revision, creations_, changes_,
-          deletions_);
+          backup_ != nullptr ? "the backup's " : "", options_.revision, totals_.created,
+          totals_.changed, totals_.deleted);
     }
     if (skips_ > 0) {
       words_ << counted(skips_, "key")
@@ -339,12 +319,8 @@ class Undoing {
   JsonList json_;
   ProgressLine progress_;
   Plan plan_;
-  v3::Growth growth_;
-  std::string neighbour_;     // the first one
-  bool has_objects_ = false;  // of Kubernetes, among the writes
-  std::int64_t creations_ = 0;
-  std::int64_t changes_ = 0;
-  std::int64_t deletions_ = 0;
+  Totals totals_;
+  std::string neighbour_;  // the first one
   std::int64_t skips_ = 0;
   std::int64_t done_ = 0;
 };

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "common/fs/temp_file.h"
 #include "ctl/migrate/commands.h"
 #include "ctl/migrate/v2_keys.h"
 #include "ctl/shell/text/shown.h"
@@ -75,35 +76,31 @@ Outcome<> V2ToV3::run(v3::Context& context, const std::vector<std::string>& args
   auto tree = read_tree(context, directory);
   if (!tree) return tree.error();
   const std::vector<FlatKey> keys = flatten(*std::move(tree));
-  transfer::BatchWriter writer{**client,
-                               {.timeout = context.flags().command_timeout,
-                                .verb = "copy",
-                                .ttls_read_at = std::chrono::steady_clock::now()}};
+  browse::Store store{**client, context.flags().command_timeout};
+  transfer::BatchWriter writer{
+      store,
+      {.directory = temp_directory(context.invocation().variable("TMPDIR")),
+       .verb = "copy",
+       .activity = "copying",
+       .ttls_read_at = std::chrono::steady_clock::now()}};
   const auto for_each = [&](const transfer::TakeEntry& take) -> Status {
     for (const FlatKey& key : keys) {
       if (Status taken = take({prefix_ + key.name, key.value, key.ttl}); !taken) return taken;
     }
     return {};
   };
-  const transfer::EntrySource entries{keys.size(), for_each};
-  v3::Growth growth;
-  for (const FlatKey& key : keys)
-    growth.add_put(prefix_.size() + key.name.size() + key.value.size());
-  Status done = writer.check_space(entries, growth, context.err());
-  if (done) done = writer.write(entries, "copying", context.err());
-  const transfer::ImportCounts& counts = writer.counts();
-  if (!done) {
+  if (const Status done = writer.write({keys.size(), for_each}, context.err()); !done) {
     Failure failure{kExitError, done.error().message};
     if (writer.may_have_written()) {
       failure.after =
           fmt::format("At least {} of {} keys are copied. Run the command again for the rest.\n",
-                      counts.total(), keys.size());
+                      writer.stored(), keys.size());
     }
     return failure;
   }
   warn_of_lost_bytes(keys, context.err());
-  context.out() << fmt::format("{} copied, {} already there\n", counts.created + counts.changed,
-                               counts.unchanged);
+  context.out() << fmt::format("{} copied, {} already there\n", writer.totals().writes(),
+                               writer.unchanged());
   return {};
 }
 

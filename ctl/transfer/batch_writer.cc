@@ -7,54 +7,96 @@
 
 #include "common/client/errors.h"
 #include "ctl/shell/io/transfer_progress.h"
-#include "ctl/v3/client/error_text.h"
-#include "ctl/v3/client/kube_objects.h"
-#include "ctl/v3/client/range_reader.h"
 
 namespace quorate::ctl::transfer {
+namespace {
 
-namespace pb = etcdserverpb;
+constexpr std::size_t kWaitingBytesMax = std::size_t{1} << 20;
 
-// A key that has a lease keeps it, so that a second import does not prolong the key's life.
-bool BatchWriter::is_equal(const mvccpb::KeyValue& stored, const Entry& entry) const {
-  if (entry.is_deletion || (options_.ttls_read_at && entry.ttl_seconds > 0)) return false;
-  return stored.value() == entry.value && (stored.lease() != 0) == (entry.ttl_seconds > 0);
+// The key, and the line if it has one, of an entry that the server has refused.
+Error entry_failure(const EntrySource& entries, const char* verb, const std::string& key,
+                    const Error& cause) {
+  Entry found;
+  (void)entries.for_each([&](Entry&& entry) -> Status {
+    if (entry.key == key) found = std::move(entry);
+    return {};
+  });
+  const std::string text = fmt::format("cannot {} {}: {}", found.is_deletion ? "delete" : verb,
+                                       quoted_name(key), cause.message);
+  return found.line == 0 ? Error{cause.code, text} : bad_line(found.line, text);
 }
 
-Error BatchWriter::batch_failure(std::span<const Entry> batch, const Error& error) const {
-  const Entry& first = batch.front();
-  const std::string more = batch.size() == 1 ? "" : fmt::format(" and {} more", batch.size() - 1);
-  const std::string text =
-      fmt::format("cannot {} {}{}: {}", first.is_deletion ? "delete" : options_.verb,
-                  quoted_name(first.key), more, v3::error_text(error));
-  return first.line == 0 ? Error{error.code, text} : bad_line(first.line, text);
+// Visits each entry, as `after`, with its stored key. Sets `unread` to a key that cannot be read.
+Status look_up(browse::Store& store, const EntrySource& entries, std::ostream& err,
+               std::string& unread, FunctionRef<Status(const browse::Difference&)> visit) {
+  TransferProgress progress{"comparing", Unit::keys, err};
+  browse::Lookup lookup{{store}};
+  std::vector<std::string> keys;
+  std::vector<std::optional<browse::Entry>> waiting;  // nothing for a deletion
+  std::size_t waiting_bytes = 0;
+  const auto flush = [&]() -> Status {
+    for (std::size_t i = 0; i < keys.size();) {
+      const auto found = lookup.read_some(std::span{keys}.subspan(i));
+      if (!found) {
+        unread = keys[i];
+        return found.error();
+      }
+      for (const auto& stored : *found) {
+        const auto& wanted = waiting[i++];
+        if (!stored && !wanted) continue;
+        Status visited = visit({stored ? &*stored : nullptr, wanted ? &*wanted : nullptr});
+        if (!visited) return visited;
+      }
+    }
+    keys.clear();
+    waiting.clear();
+    waiting_bytes = 0;
+    return {};
+  };
+  std::uint64_t taken = 0;
+  const Status added = entries.for_each([&](Entry&& entry) {
+    progress.show(std::min(taken++, entries.count), entries.count);
+    waiting_bytes += entry_bytes(entry);
+    keys.push_back(entry.key);
+    waiting.emplace_back();
+    if (!entry.is_deletion) {
+      waiting.back() = browse::Entry{.key = std::move(entry.key),
+                                     .value = std::move(entry.value),
+                                     .new_ttl = entry.ttl_seconds};
+    }
+    const bool is_full =
+        std::ssize(keys) == browse::kOperationsMax || waiting_bytes >= kWaitingBytesMax;
+    return is_full ? flush() : Status{};
+  });
+  return added ? flush() : added;
 }
+
+}  // namespace
 
 // A transaction without comparisons never runs its failure branch, but the branch counts as size.
 // It counts against the quota too.
-Result<bool> BatchWriter::fits(const Entry& entry) {
+Result<bool> fits(browse::Store& store, const Entry& entry) {
   v3::Growth growth;
   growth.add_put(entry_bytes(entry));
-  if (const Status space = v3::check_quota(client_, growth, options_.timeout); !space)
-    return space.error();
-  pb::TxnRequest probe;
-  pb::PutRequest& put = *probe.add_failure()->mutable_request_put();
+  if (const Status space = store.check_quota(growth); !space) return space.error();
+  v3::pb::TxnRequest probe;
+  v3::pb::PutRequest& put = *probe.add_failure()->mutable_request_put();
   put.set_key(entry.key);
   put.set_value(entry.value);
   if (entry.ttl_seconds > 0) put.set_lease(std::numeric_limits<std::int64_t>::max());
-  // An entry that needs a batch for itself is sent as a Put, which is a few bytes shorter.
+  // An entry that is too large for a transaction is sent as a Put, which is a few bytes shorter.
   const std::size_t extra = probe.ByteSizeLong() - put.ByteSizeLong();
   put.mutable_value()->resize(entry.value.size() - std::min(extra, entry.value.size()));
-  const auto response = txn(probe);
+  const auto response = store.txn(probe);
   if (response) return true;
   if (client::is_too_large(response.error())) return false;
   // Other refusals, such as a missing permission, matter only if this key has to be written.
   if (!v3::is_outcome_unknown(response.error())) return true;
-  return Error{Code::unknown, v3::error_text(response.error())};
+  return Error{Code::unknown, response.error().message};
 }
 
-Status BatchWriter::check_size(const Entry& entry) {
-  const auto is_fit = fits(entry);
+Status check_size(browse::Store& store, const Entry& entry) {
+  const auto is_fit = fits(store, entry);
   // The quota matters only if this key has to be written.
   if (!is_fit) return is_fit.error().code == Code::failed_precondition ? Status{} : is_fit.error();
   if (*is_fit) return {};
@@ -63,212 +105,51 @@ Status BatchWriter::check_size(const Entry& entry) {
                                           quoted_name(entry.key), entry_bytes(entry)));
 }
 
-// Unchanged keys take no space. They are looked up only if the whole would not fit.
-Status BatchWriter::check_space(const EntrySource& entries, const v3::Growth& whole,
-                                std::ostream& err) {
-  Status space = v3::check_quota(client_, whole, options_.timeout, v3::AwaitCompaction::no);
-  if (space || space.error().code != Code::failed_precondition) return space;
-  Options counting = options_;
-  counting.mode = Mode::only_count;
-  BatchWriter counter{client_, counting};
-  if (Status read = counter.write(entries, "comparing", err); !read) return read;
-  return v3::check_quota(client_, counter.counts().growth, options_.timeout);
-}
-
-Status BatchWriter::write(const EntrySource& entries, const char* activity, std::ostream& err) {
-  TransferProgress progress{activity, Unit::keys, err};
-  const Status added = entries.for_each([&](Entry&& entry) {
-    progress.show(counts_.total(), entries.count);
-    return add(std::move(entry));
-  });
-  return added ? flush() : added;
-}
-
-Status BatchWriter::add(Entry&& entry) {
-  const bool is_full =
-      waiting_.size() >= batch_keys_max_ || waiting_bytes_ + entry_bytes(entry) > batch_bytes_max_;
-  if (Status done = is_full ? flush() : Status{}; !done) return done;
-  waiting_bytes_ += entry_bytes(entry);
-  waiting_.push_back(std::move(entry));
-  return {};
-}
-
-Status BatchWriter::flush() {
-  for (std::span<const Entry> rest = waiting_; !rest.empty();) {
-    const auto batch = rest.first(fitting(rest));
-    auto puts = compare(batch);
-    v3::ObjectSplitter<Put> splitter{v3::TxnOrder::keys_first};
-    if (puts) {
-      for (const Put& put : *puts) splitter.add(v3::subject_of(put.is_object), put);
-    }
-    const auto txns = splitter.txns();
-    if (const Status done = puts ? put_together(txns.front()) : Status{puts.error()}; !done) {
-      if (Status shrunk = shrink_batches(batch, done.error()); !shrunk) return shrunk;
-      continue;
-    }
-    counts_.unchanged += batch.size() - puts->size();
-    if (Status done = put_objects(txns.subspan(1)); !done) return done;
-    rest = rest.subspan(batch.size());
-  }
-  waiting_.clear();
-  waiting_bytes_ = 0;
-  return {};
-}
-
-// Fails if smaller batches cannot help.
-Status BatchWriter::shrink_batches(std::span<const Entry> batch, const Error& refusal) {
-  const bool has_too_many = mentions(refusal.message, client::kTooManyOperations);
-  const bool is_large = client::is_too_large(refusal);
-  // Smaller batches lead to the first key that the user may not read or write.
-  const bool is_denied = refusal.code == Code::permission_denied;
-  if (batch.size() == 1 || !(has_too_many || is_large || is_denied)) {
-    return batch_failure(batch, refusal);
-  }
-  if (is_large) {
-    batch_bytes_max_ = 0;
-    for (const Entry& entry : batch) batch_bytes_max_ += entry_bytes(entry) / 2;
-  } else {
-    batch_keys_max_ = batch.size() / 2;
-  }
-  return {};
-}
-
-// The number of entries for the next batch, which is at least 1.
-std::size_t BatchWriter::fitting(std::span<const Entry> entries) const {
-  std::size_t count = 1;
-  std::size_t bytes = entry_bytes(entries.front());
-  for (; count < std::min(entries.size(), batch_keys_max_); ++count) {
-    bytes += entry_bytes(entries[count]);
-    if (bytes > batch_bytes_max_) break;
-  }
-  return count;
-}
-
-// Returns a put for each entry that differs from the stored key.
-Result<std::vector<BatchWriter::Put>> BatchWriter::compare(std::span<const Entry> batch) {
-  pb::TxnRequest reads;
-  for (const Entry& entry : batch) reads.add_success()->mutable_request_range()->set_key(entry.key);
-  const auto found = txn(reads);
-  if (!found) return found.error();
-  if (found->responses_size() != reads.success_size()) {
-    return Error{Code::internal, "the server's response is incomplete"};
-  }
-  std::vector<Put> puts;
-  for (std::size_t i = 0; i < batch.size(); ++i) {
-    const Entry& entry = batch[i];
-    const auto& stored = found->responses(static_cast<int>(i)).response_range().kvs();
-    if (!stored.empty() && is_equal(stored[0], entry)) continue;
-    const bool was_object = !stored.empty() && v3::is_kube_object(entry.key, stored[0].value());
-    puts.push_back(
-        {&entry, stored.empty(), was_object || v3::is_kube_object(entry.key, entry.value)});
-  }
-  return puts;
-}
-
-void BatchWriter::count(const Put& put) {
-  if (put.is_object) ++counts_.objects;
-  if (put.entry->is_deletion) {
-    ++counts_.deleted;
-    counts_.growth.add_deletion(put.entry->key.size());
-    return;
-  }
-  ++(put.is_new ? counts_.created : counts_.changed);
-  counts_.growth.add_put(entry_bytes(*put.entry));
-}
-
-// Revokes the leases if it fails.
-Result<pb::TxnRequest> BatchWriter::request_for(std::span<const Put> puts,
-                                                v3::WriteLeases& leases) {
-  const auto now = std::chrono::steady_clock::now();
-  const auto age =
-      std::chrono::floor<std::chrono::seconds>(now - options_.ttls_read_at.value_or(now));
-  pb::TxnRequest request;
-  for (const Put& each : puts) {
-    const Entry& entry = *each.entry;
-    if (entry.is_deletion) {
-      request.add_success()->mutable_request_delete_range()->set_key(entry.key);
-      continue;
-    }
-    pb::PutRequest& put = *request.add_success()->mutable_request_put();
-    put.set_key(entry.key);
-    put.set_value(entry.value);
-    if (entry.ttl_seconds == 0) continue;
-    const auto lease = leases.lease_for(std::max<std::int64_t>(entry.ttl_seconds - age.count(), 1));
-    if (!lease) {
-      leases.revoke();
-      return lease.error();
-    }
-    put.set_lease(*lease);
-  }
-  return request;
-}
-
-// Each batch has leases of its own. A lease of an earlier batch might have expired.
-Status BatchWriter::put_together(std::span<const Put> puts) {
-  if (options_.mode == Mode::write && !puts.empty()) {
-    v3::WriteLeases leases{client_, options_.timeout};
-    const auto request = request_for(puts, leases);
-    if (!request) return request.error();
-    Status done = send(*request);
-    if (done || v3::is_outcome_unknown(done.error())) {
-      may_have_written_ = true;
-    } else {
-      leases.revoke();
-    }
+// A key that may not be read ends the writes at the same place as one that may not be written.
+Status BatchWriter::write(const EntrySource& entries, std::ostream& err) {
+  std::string unread;
+  const Status planned = look_up(store_, entries, err, unread,
+                                 [this](const browse::Difference& pair) { return plan(pair); });
+  if (planned || planned.error().code == Code::permission_denied) {
+    Status done = store_.check_quota(totals_.growth);
+    if (done) done = carry_out(entries, err);
     if (!done) return done;
   }
-  for (const Put& put : puts) count(put);
-  return {};
+  if (unread.empty()) return planned;
+  return entry_failure(entries, options_.verb, unread, planned.error());
 }
 
-// The error names the first object that has failed. Later objects may have been written.
-Status BatchWriter::put_objects(std::span<const std::vector<Put>> txns) {
-  const auto failure = [&](std::size_t i, const Error& error) {
-    return batch_failure({txns[i].front().entry, 1}, error);
-  };
-  if (options_.mode == Mode::only_count || txns.size() < 2) {
-    for (const auto& puts : txns) {
-      if (const Status done = put_together(puts); !done) return failure(0, done.error());
-    }
+// A key that has a lease keeps it, so that a second import does not prolong the key's life.
+Status BatchWriter::plan(const browse::Difference& pair) {
+  const auto [present, wanted] = pair;
+  if (present != nullptr && wanted != nullptr && present->value == wanted->value &&
+      (wanted->new_ttl > 0 ? present->lease != 0 && !options_.ttls_read_at : present->lease == 0)) {
+    ++unchanged_;
     return {};
   }
-  v3::WriteLeases leases{client_, options_.timeout};
-  std::vector<pb::TxnRequest> requests;
-  for (const auto& puts : txns) {
-    auto request = request_for(puts, leases);
-    if (!request) return failure(0, request.error());
-    requests.push_back(std::move(*request));
-  }
-  const auto results = v3::send_each(client_, requests, options_.timeout);
-  Status done;
-  bool may_use_leases = false;
-  for (std::size_t i = 0; i < results.size(); ++i) {
-    Status put = results[i] ? Status{} : Status{results[i].error()};
-    if (client::is_too_large(put.error())) put = send(requests[i]);  // a Put is a few bytes shorter
-    if (put || v3::is_outcome_unknown(put.error())) may_use_leases = true;
-    if (put) count(txns[i].front());
-    if (done && !put) done = failure(i, put.error());
-  }
-  if (may_use_leases) {
-    may_have_written_ = true;
-  } else {
-    leases.revoke();
-  }
-  return done;
+  if (wanted == nullptr && totals_.deleted == 0) plan_.add_barrier();
+  const v3::Subject subject = totals_.add(pair);
+  return options_.is_dry_run ? Status{} : plan_.add_change(subject, pair, browse::Guard::none);
 }
 
-Status BatchWriter::send(const pb::TxnRequest& puts) {
-  if (puts.success_size() > 1 || !puts.success(0).has_request_put()) {
-    const auto response = txn(puts);
-    return response ? Status{} : Status{response.error()};
-  }
-  const auto response = client_.call(rpc::kPut, puts.success(0).request_put(),
-                                     std::chrono::steady_clock::now() + options_.timeout);
-  return response ? Status{} : Status{response.error()};
+Status BatchWriter::carry_out(const EntrySource& entries, std::ostream& err) {
+  if (options_.ttls_read_at) plan_.start_ttls_at(*options_.ttls_read_at);
+  TransferProgress progress{options_.activity, Unit::keys, err};
+  return plan_.carry_out(store_, [&](const std::string& key, browse::StepResult result) -> Status {
+    if (result == browse::StepResult::done) {
+      progress.show(static_cast<std::uint64_t>(++done_),
+                    static_cast<std::uint64_t>(totals_.writes()));
+      return {};
+    }
+    std::string cause = client::kLeaseNotFound.text();
+    if (result == browse::StepResult::denied) cause = client::kPermissionDenied.text();
+    if (result == browse::StepResult::too_large) cause = client::kRequestTooLarge.text();
+    return entry_failure(entries, options_.verb, key, {Code::aborted, cause});
+  });
 }
 
-Result<pb::TxnResponse> BatchWriter::txn(const pb::TxnRequest& request) {
-  return client_.call(rpc::kTxn, request, std::chrono::steady_clock::now() + options_.timeout);
+std::int64_t BatchWriter::stored() const {
+  return unchanged_ + std::min(done_, totals_.created + totals_.changed);
 }
 
 }  // namespace quorate::ctl::transfer

@@ -55,16 +55,16 @@ bool joins_words(const std::string& prefix, const std::string& key) {
 class FileCheck {
  public:
   // The arguments must outlive the check.
-  FileCheck(InputFile& file, const ImportOptions& options, BatchWriter& writer, Spool& spool,
+  FileCheck(InputFile& file, const ImportOptions& options, browse::Store& store, Spool& spool,
             std::ostream& err)
       : file_{file},
         file_bytes_{file.size()},
         options_{options},
-        writer_{writer},
+        store_{store},
         spool_{spool},
         source_{file,
-                [&writer](std::size_t bytes) {
-                  return writer.fits({"k", std::string(bytes, 0)});
+                [&store](std::size_t bytes) {
+                  return fits(store, {"k", std::string(bytes, 0)});
                 }},
         progress_{"checking", Unit::bytes, err},
         pipe_progress_{err} {}
@@ -72,7 +72,6 @@ class FileCheck {
   // Returns the warnings.
   Outcome<std::vector<std::string>> run();
   [[nodiscard]] std::uint64_t skipped() const { return skipped_; }
-  [[nodiscard]] const v3::Growth& growth() const { return growth_; }  // if all keys are written
   [[nodiscard]] const ListSizes& lists() const { return flattener_.outer_lists(); }
 
  private:
@@ -83,7 +82,7 @@ class FileCheck {
   InputFile& file_;
   const std::uint64_t file_bytes_;
   const ImportOptions& options_;
-  BatchWriter& writer_;
+  browse::Store& store_;
   Spool& spool_;
   TextSource source_;
   TransferProgress progress_;
@@ -97,7 +96,6 @@ class FileCheck {
   LineList variables_;
   LineList shell_syntax_;
   Entry largest_;
-  v3::Growth growth_;
   std::uint64_t skipped_ = 0;
 };
 
@@ -177,7 +175,7 @@ Status FileCheck::settle() {
   warn(variables_, "${NAME} is stored as it is, and not expanded; so are $NAME and `command`");
   warn(shell_syntax_,
        "a shell would read this value differently; it is stored as it is. Put it in single quotes");
-  return spool_.count() > 0 ? writer_.check_size(largest_) : Status{};
+  return spool_.count() > 0 ? check_size(store_, largest_) : Status{};
 }
 
 Status FileCheck::take(Entry&& entry) {
@@ -208,7 +206,6 @@ Status FileCheck::take(Entry&& entry) {
                         quoted_name(options_.prefix + entry.key));
   }
   entry.key.insert(0, options_.prefix);
-  growth_.add_put(entry_bytes(entry));
   Status added = spool_.add(entry);
   if (entry_bytes(entry) > entry_bytes(largest_)) largest_ = std::move(entry);
   return added;
@@ -283,7 +280,7 @@ class Import final : public v3::ClientCommand {
 
  private:
   Outcome<> import_file(v3::Context& context, v3::Client& client, InputFile& file) const;
-  void report(v3::Context& context, const ImportCounts& counts, std::uint64_t skipped) const;
+  void report(v3::Context& context, const BatchWriter& writer, std::uint64_t skipped) const;
 
   std::string format_;
   ImportOptions options_;
@@ -320,15 +317,12 @@ Outcome<> Import::run(v3::Context& context, const std::vector<std::string>& args
 }
 
 Outcome<> Import::import_file(v3::Context& context, v3::Client& client, InputFile& file) const {
-  Spool spool{temp_directory(context.invocation().variable("TMPDIR"))};
-  BatchWriter writer{
-      client,
-      {.timeout = context.flags().command_timeout,
-       .mode = is_dry_run_ ? BatchWriter::Mode::only_count : BatchWriter::Mode::write}};
-  std::optional<FileCheck> check{std::in_place, file, options_, writer, spool, context.err()};
+  const std::string directory = temp_directory(context.invocation().variable("TMPDIR"));
+  Spool spool{directory};
+  browse::Store store{client, context.flags().command_timeout};
+  std::optional<FileCheck> check{std::in_place, file, options_, store, spool, context.err()};
   const auto warnings = check->run();
   const std::uint64_t skipped = check->skipped();
-  const v3::Growth growth = check->growth();
   const ListSizes lists = check->lists();
   check.reset();  // clears its progress line
   if (!warnings) return warnings.error();
@@ -344,40 +338,40 @@ Outcome<> Import::import_file(v3::Context& context, v3::Client& client, InputFil
     }
     return taken;
   };
-  const EntrySource entries{spool.count(), for_each};
-  Status done = writer.check_space(entries, growth, context.err());
-  if (done) done = writer.write(entries, "importing", context.err());
-  if (!done) {
+  BatchWriter writer{store, {.directory = directory, .is_dry_run = is_dry_run_}};
+  if (const Status done = writer.write({spool.count(), for_each}, context.err()); !done) {
     Failure failure = import_failure(file, done.error(), kNothingWritten);
     failure.status = kExitError;
     if (writer.may_have_written()) {
       failure.after = fmt::format("{} of {} are imported. Run the import again for the rest.\n",
-                                  writer.counts().total(), key_count_text(spool.count()));
+                                  writer.stored(), key_count_text(spool.count()));
     }
     return failure;
   }
-  const ImportCounts& counts = writer.counts();
-  report(context, counts, skipped);
-  if (is_dry_run_ && counts.objects > 0 && counts.created + counts.changed + counts.deleted > 1) {
+  report(context, writer, skipped);
+  if (is_dry_run_ && writer.totals().separates_objects()) {
     context.out().flush();
     v3::note_separate_revisions("import", context.err());
   }
   return {};
 }
 
-void Import::report(v3::Context& context, const ImportCounts& counts, std::uint64_t skipped) const {
+void Import::report(v3::Context& context, const BatchWriter& writer, std::uint64_t skipped) const {
+  const browse::Totals& counts = writer.totals();
+  const auto keys =
+      static_cast<std::uint64_t>(counts.created + counts.changed + writer.unchanged());
   if (context.printer().format() == v3::OutputFormat::json) {
     json::Object out;
-    out.add("keys", counts.total()).add("created", counts.created).add("changed", counts.changed);
-    out.add("unchanged", counts.unchanged).add_unless_empty("deleted", counts.deleted);
+    out.add("keys", keys).add("created", counts.created).add("changed", counts.changed);
+    out.add("unchanged", writer.unchanged()).add_unless_empty("deleted", counts.deleted);
     out.add_unless_empty("skipped", skipped);
     context.out() << out.add("dry_run", is_dry_run_).line();
     return;
   }
   context.out() << fmt::format(
       "{} {}: {} created, {} changed, {} unchanged{}{}\n",
-      is_dry_run_ ? "would import" : "imported", key_count_text(counts.total()), counts.created,
-      counts.changed, counts.unchanged,
+      is_dry_run_ ? "would import" : "imported", key_count_text(keys), counts.created,
+      counts.changed, writer.unchanged(),
       counts.deleted == 0 ? "" : fmt::format(", {} deleted", counts.deleted),
       skipped == 0 ? "" : fmt::format("; {} more skipped for a lease", skipped));
 }

@@ -171,6 +171,34 @@ void Cursor::move_window(const pb::RangeResponse& response, const std::string& e
   start_ = response.kvs().rbegin()->key() + '\0';
 }
 
+Result<std::vector<std::optional<Entry>>> Lookup::read_some(std::span<const std::string> keys) {
+  keys = keys.first(std::min(keys.size(), keys_max_));
+  pb::TxnRequest reads;
+  for (const std::string& key : keys) {
+    pb::RangeRequest& read = *reads.add_success()->mutable_request_range();
+    read.set_key(key);
+    read.set_revision(view_.revision);
+  }
+  auto found = view_.source.ranges(reads);
+  if (!found) {
+    const Error error = found.error();
+    const bool may_shrink = client::is_too_large(error) || is(error, client::kTooManyOperations) ||
+                            error.code == Code::permission_denied;
+    if (keys.size() == 1 || !may_shrink) return explained(error, view_);
+    keys_max_ = keys.size() / 2;
+    return read_some(keys);
+  }
+  if (found->responses_size() != reads.success_size()) {
+    return Error{Code::internal, "the server's response is incomplete"};
+  }
+  std::vector<std::optional<Entry>> entries;
+  for (pb::ResponseOp& each : *found->mutable_responses()) {
+    auto& kvs = *each.mutable_response_range()->mutable_kvs();
+    entries.push_back(kvs.empty() ? std::nullopt : std::optional{entry_of(std::move(kvs[0]))});
+  }
+  return entries;
+}
+
 Result<bool> has_keys(View& view, const std::string& prefix) {
   Cursor cursor{view, prefix, Content::names};
   const auto first = cursor.peek();

@@ -4,7 +4,10 @@
 
 #include <cstdint>
 #include <deque>
+#include <optional>
+#include <span>
 #include <string>
+#include <vector>
 
 #include "ctl/browse/read/entry.h"
 #include "ctl/browse/read/source.h"
@@ -59,6 +62,25 @@ class Cursor final : public Entries {
   std::size_t page_bytes_ = 0;  // of the last page
   std::size_t window_bytes_;    // a Range covers the keys that share these first bytes with start_
   std::string last_first_key_;  // of the last page that Range has returned
+};
+
+// Servers allow this many operations in a transaction unless they are told otherwise.
+inline constexpr int kOperationsMax = 128;
+
+// Reads keys by their names, many in each transaction. The API does not tell a server's limits, so
+// the transactions shrink whenever the server refuses one.
+class Lookup {
+ public:
+  // At revision 0, each transaction reads the newest keys.
+  explicit Lookup(const View& view) : view_{view} {}
+
+  // Returns the entries of the first keys, at least one, with nothing for a missing key. A refusal
+  // is about the very first key. Requires: `keys` is not empty.
+  Result<std::vector<std::optional<Entry>>> read_some(std::span<const std::string> keys);
+
+ private:
+  const View view_;
+  std::size_t keys_max_ = kOperationsMax;
 };
 
 // False also if the user may not read the prefix.

@@ -21,6 +21,7 @@ struct Entry {
   std::int64_t lease = 0;
   std::string value;
   std::int64_t mod_time = 0;  // Unix time; 0 = unknown
+  std::int64_t new_ttl = 0;   // seconds; the key is yet to be written, and will get a new lease
 };
 
 [[nodiscard]] Entry entry_of(mvccpb::KeyValue kv);

@@ -412,6 +412,14 @@ class ExportTest(StoreCase):
         self.assertIn("3 unchanged", self.ctl("import", "f"))
         self.assertEqual(self.revision(), before + 1)
 
+    def test_a_few_changes_among_many_keys_share_a_revision(self):
+        pairs = {f"{i:03}": "old" for i in range(500)}
+        self.ctl("import", stdin=json.dumps(pairs).encode())
+        before = self.revision()
+        self.assertIn("2 changed", self.ctl(
+            "import", stdin=json.dumps(pairs | {"000": "new", "499": "new"}).encode()))
+        self.assertEqual(self.revision(), before + 1)
+
     def test_files_give_the_same_keys_however_they_were_saved(self):
         for name, text in TYPED.items():
             self.clear()

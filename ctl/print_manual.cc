@@ -30,7 +30,9 @@ void add_exit_statuses(ManPage& page, bool is_client) {
   if (is_client) {
     page.item("5", "", "The server ended a stream, or `snapshot save` failed.");
     page.item("8", "", "--must-exist or --raw found no key.");
-    page.item("9", "", "A condition, such as --if-absent or --must-succeed, does not hold.");
+    page.item("9", "",
+              "A condition, such as --if-absent or --must-succeed, does not hold, or --diff has "
+              "found a difference.");
     page.item("10", "", "`snapshot save` has written a snapshot that may be stale.");
   } else {
     page.item("8", "", "--raw found no key.");

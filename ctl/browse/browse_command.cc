@@ -74,6 +74,14 @@ bool has_v2_keys(v3::Context& context, v3::Client& client, const std::string& pa
   return body["node"]["value"].exists() || !body["node"]["nodes"].elements().empty();
 }
 
+bool confirm(v3::Context& context, const std::string& question) {
+  context.err() << question << "? [y/N] " << std::flush;
+  const auto line = context.input().read_line();
+  if (!line) context.err() << '\n';
+  const std::string word = line ? trimmed(line->text) : "";
+  return word == "y" || word == "Y" || word == "yes" || word == "Yes" || word == "YES";
+}
+
 void Run::warn_of_neighbour(const std::string& prefix, const std::string& key) const {
   context.err() << "Warning: the prefix " << style.key(prefix) << " also covers keys such as "
                 << style.key(key) << ". For the folder alone, use " << style.key(prefix + '/')

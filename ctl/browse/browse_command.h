@@ -23,6 +23,13 @@ Outcome<std::unique_ptr<v3::Client>> connect_for_pages(
 // True if `ls PATH` of v2 would list something. False also if v2 is off or does not tell.
 [[nodiscard]] bool has_v2_keys(v3::Context& context, v3::Client& client, const std::string& path);
 
+// Of a plan that a person reads before it is carried out.
+inline constexpr std::int64_t kListedStepsMax = 40;
+inline constexpr const char* kNothingChanged = ". Nothing was changed";
+
+// Asks "QUESTION? [y/N]" on standard error, and reads the reply from standard input.
+[[nodiscard]] bool confirm(v3::Context& context, const std::string& question);
+
 // All that one run of a command works with.
 struct Run {
   v3::Context& context;

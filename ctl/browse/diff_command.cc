@@ -4,117 +4,12 @@
 
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
-#include "ctl/browse/read/comparison.h"
-#include "ctl/browse/text/line_diff.h"
-#include "ctl/browse/text/object_change.h"
+#include "ctl/browse/diff_printer.h"
+#include "ctl/browse/plan.h"
 #include "ctl/v3/output/decoding.h"
 
 namespace quorate::ctl::browse {
 namespace {
-
-enum class Values : bool { shown, hidden };
-
-class DiffPrinter {
- public:
-  DiffPrinter(const Run& run, Values values, v3::Decoder& decoder)
-      : style_{run.style},
-        values_{values},
-        decoder_{decoder},
-        out_{run.context.out()},
-        json_{"changes", out_} {}
-
-  void print(const Difference& difference) {
-    const char* change = "changed";
-    if (difference.before == nullptr) {
-      change = "created";
-      ++created_;
-    } else if (difference.after == nullptr) {
-      change = "deleted";
-      ++deleted_;
-    } else {
-      ++changed_;
-    }
-    if (style_.is_json) {
-      print_json(change, difference);
-      return;
-    }
-    out_ << change << ' ' << style_.key(difference.key()) << '\n';
-    if (values_ == Values::shown) print_values(difference.before, difference.after);
-  }
-
-  // Returns the sum in words.
-  std::string end(std::int64_t from, std::int64_t to) {
-    if (style_.is_json) {
-      json_.end(json::Object{}
-                    .add_unless_empty("from_revision", from)
-                    .add_unless_empty("to_revision", to));
-    }
-    return fmt::format("From revision {} to {}: {} created, {} changed, {} deleted.", from, to,
-                       created_, changed_, deleted_);
-  }
-
- private:
-  void print_values(const Entry* before, const Entry* after) {
-    if (before != nullptr && after != nullptr) {
-      if (before->lease != after->lease) {
-        out_ << "@ lease " << lease_text(before->lease) << " -> " << lease_text(after->lease)
-             << '\n';
-      }
-      if (before->value == after->value) return;
-    }
-    const std::optional<std::string> old_object = document_of(before);
-    const std::optional<std::string> new_object = document_of(after);
-    const std::string_view old_value = before != nullptr ? before->value : std::string_view{};
-    const std::string_view new_value = after != nullptr ? after->value : std::string_view{};
-    if (const std::string who = new_object ? manager_phrase(old_value, new_value) : "";
-        !who.empty()) {
-      out_ << "@ " << who << '\n';
-    }
-    const std::string_view old_text = old_object ? std::string_view{*old_object} : old_value;
-    const std::string_view new_text = new_object ? std::string_view{*new_object} : new_value;
-    const bool has_both = before != nullptr && after != nullptr;
-    if (has_both && !style_.is_hex && is_text(old_text) && is_text(new_text)) {
-      print_line_diff(old_text, new_text, out_);
-      return;
-    }
-    if (before != nullptr) style_.print_value(old_text, "- ", out_);
-    if (after != nullptr) style_.print_value(new_text, "+ ", out_);
-  }
-
-  std::optional<std::string> document_of(const Entry* entry) {
-    if (entry == nullptr) return std::nullopt;
-    return decoder_.document(entry->key, entry->value, entry->mod_revision);
-  }
-
-  [[nodiscard]] static std::string lease_text(std::int64_t lease) {
-    return lease == 0 ? "none" : fmt::format("{:016x}", lease);
-  }
-
-  void print_json(const char* change, const Difference& difference) {
-    json::Object out = shown_object();
-    out.add_bytes("key", difference.key()).add("change", change);
-    const auto add_side = [&](const char* name, const Entry* entry) {
-      if (entry == nullptr) return;
-      json::Object side = shown_object();
-      side.add_unless_empty("mod_revision", entry->mod_revision);
-      add_lease(entry->lease, side);
-      if (values_ == Values::shown) side.add_bytes("value", entry->value);
-      out.add(name, side);
-    };
-    add_side("before", difference.before);
-    add_side("after", difference.after);
-    json_.add(out);
-  }
-
-  const Style style_;
-  const Values values_;
-  v3::Decoder& decoder_;
-  std::ostream& out_;
-  JsonList json_;
-  std::int64_t created_ = 0;
-  std::int64_t changed_ = 0;
-  std::int64_t deleted_ = 0;
-};
 
 class Diff final : public BrowseCommand {
  public:
@@ -196,16 +91,23 @@ class Diff final : public BrowseCommand {
     View new_view{newer, *to};
     Cursor before{old_view, scope};
     Cursor after{new_view, scope};
-    DiffPrinter printer{run, is_keys_only_ ? Values::hidden : Values::shown, *decoder_};
+    DiffPrinter printer{run.context.out(), run.style,
+                        is_keys_only_ ? Values::hidden : Values::shown, *decoder_};
+    Totals totals;
     ProgressLine progress{run.context.err()};
     const auto keys = compare(before, after, progress, [&](const Difference& difference) {
       progress.clear();
       printer.print(difference);
+      totals.add(difference);
       return Status{};
     });
     progress.clear();
     if (!keys) return keys.error();
-    run.hint(printer.end(*from, *to));
+    printer.end(json::Object{}
+                    .add_unless_empty("from_revision", *from)
+                    .add_unless_empty("to_revision", *to));
+    run.hint(fmt::format("From revision {} to {}: {} created, {} changed, {} deleted.", *from, *to,
+                         totals.created, totals.changed, totals.deleted));
     if (*keys == 0 && !scope.prefix.empty()) {
       run.context.err() << "Warning: " << no_match_text(newer, scope, *from, *to) << '\n';
       if (has_backup()) run.sources.backup->hint_at_v2();

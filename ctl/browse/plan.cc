@@ -6,6 +6,7 @@
 
 #include "common/client/errors.h"
 #include "ctl/browse/text/shown.h"
+#include "ctl/v3/client/key_range.h"
 
 namespace quorate::ctl::browse {
 namespace {
@@ -206,6 +207,38 @@ Status Plan::close_batch() {
   batch_operations_ = 0;
   batch_bytes_ = 0;
   return batches_.add(batch.SerializeAsString());
+}
+
+// The server checks the permissions of a branch that never runs, too.
+Result<std::string> Plan::first_denied_key(Store& store, const std::string& prefix) {
+  const auto is_denied = [&](const pb::TxnRequest& probe) {
+    return result_of(store.txn(probe)) == StepResult::denied;
+  };
+  pb::TxnRequest whole;
+  pb::DeleteRangeRequest& range = *whole.add_failure()->mutable_request_delete_range();
+  range.set_key(prefix);
+  range.set_range_end(v3::prefix_end(prefix));
+  if (!is_denied(whole)) return std::string{};
+  if (Status closed = close_batch(); !closed) return closed.error();
+  for (std::size_t index = 0; index < batches_.size(); ++index) {
+    const auto bytes = batches_.at(index);
+    const auto batch = bytes ? grpc::parse_message<pb::TxnRequest>(*bytes) : bytes.error();
+    if (!batch) return batch.error();
+    pb::TxnRequest all;
+    for (const pb::RequestOp& txn : batch->success()) {
+      for (int i = 0; i < txn.request_txn().success_size(); ++i) {
+        all.add_failure()->mutable_request_delete_range()->set_key(
+            key_of_step(txn.request_txn(), i));
+      }
+    }
+    if (!is_denied(all)) continue;
+    for (const pb::RequestOp& each : all.failure()) {
+      pb::TxnRequest one;
+      *one.add_failure() = each;
+      if (is_denied(one)) return each.request_delete_range().key();
+    }
+  }
+  return std::string{};
 }
 
 Status Plan::grant_leases(pb::TxnRequest& batch, v3::WriteLeases& leases) const {

@@ -67,6 +67,10 @@ class Plan {
   // Each `new_ttl` has been running since `start`, so its lease gets only the time that is left.
   void start_ttls_at(EventLoop::Instant start) { ttls_start_ = start; }
 
+  // Returns the key of the first step that the user may not write, or an empty string. Changes no
+  // key. Call it after the last step. Requires: all steps are within `prefix`.
+  Result<std::string> first_denied_key(Store& store, const std::string& prefix);
+
   // Makes the writes, and reports each step. `written` gets the response of each transaction that
   // has succeeded, in the order of the steps. An error of these two ends the run. Any other error
   // names the first key without a report, whose write may have been made. After an error, the

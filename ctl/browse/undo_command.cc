@@ -23,8 +23,6 @@
 namespace quorate::ctl::browse {
 namespace {
 
-constexpr std::int64_t kListedStepsMax = 40;  // without --dry-run
-constexpr const char* kNothingChanged = ". Nothing was changed";
 constexpr const char* kLeaseIsGone = "its lease is gone";
 
 struct UndoOptions {
@@ -256,16 +254,8 @@ class Undoing {
     }
   }
 
-  [[nodiscard]] bool is_wanted() const {
-    run_.context.err() << "Restore " << counted(writes(), "key") << "? [y/N] " << std::flush;
-    const auto line = run_.context.input().read_line();
-    if (!line) run_.context.err() << '\n';
-    const std::string word = line ? trimmed(line->text) : "";
-    return word == "y" || word == "Y" || word == "yes" || word == "Yes" || word == "YES";
-  }
-
   Status confirm_and_write() {
-    if (!options_.is_confirmed && !is_wanted()) {
+    if (!options_.is_confirmed && !confirm(run_.context, "Restore " + counted(writes(), "key"))) {
       return Error{Code::cancelled, std::string{"not confirmed"} + kNothingChanged};
     }
     words_.flush();

@@ -9,6 +9,7 @@
 #include "common/text/go_text.h"
 #include "common/text/shell_word.h"
 #include "ctl/browse/browse_command.h"
+#include "ctl/browse/update.h"
 #include "ctl/keys/commands.h"
 #include "ctl/keys/copy_plan.h"
 #include "ctl/keys/read_progress.h"
@@ -346,6 +347,47 @@ void Copying::print_sum(bool is_atomic) {
   out << '\n';
 }
 
+// One run of `cp` with --diff or --prune.
+Outcome<> update_copies(const browse::Run& run, const cli::Command& root,
+                        const CopyOptions& options, const browse::UpdateFlags& flags) {
+  browse::Update update{run.context,
+                        run.store(),
+                        run.style,
+                        {.flags = flags,
+                         .scope = {options.to, !options.is_prefix},
+                         .is_dry_run = options.is_dry_run,
+                         .verb = kCopyWords.verb,
+                         .done = kCopyWords.done}};
+  const auto failure = [](const Error& error) {
+    return Failure{kExitError, nothing_changed(error).message};
+  };
+  browse::Cursor sources{update.view(), browse::Scope{options.from, !options.is_prefix}};
+  for (bool is_first = true;; sources.pop(), is_first = false) {
+    const auto source = sources.peek();
+    if (!source) return failure(source.error());
+    if (*source == nullptr && is_first) {
+      return failure(
+          {Code::not_found, (options.is_prefix ? "no key begins with " : "no key is named ") +
+                                go_quoted(options.from)});
+    }
+    if (*source == nullptr) break;
+    const Status added = update.add({.key = options.destination_of((*source)->key),
+                                     .lease = (*source)->lease,
+                                     .value = (*source)->value});
+    if (!added) return failure(added.error());
+  }
+  if (const Status ended = update.end_source(); !ended) return failure(ended.error());
+  if (update.totals().changed > 0 && !options.overwrites) {
+    const std::string text = fmt::format(
+        "the destination already has {} with another value or lease. --overwrite replaces existing "
+        "keys",
+        counted(update.totals().changed, "key"));
+    if (!flags.is_diff) return failure({Code::already_exists, text});
+    run.context.err() << "Warning: " << text << ".\n";
+  }
+  return update.finish(root);
+}
+
 class CopyCommand final : public browse::BrowseCommand {
  public:
   CopyCommand(About about, CopyOptions options)
@@ -354,6 +396,12 @@ class CopyCommand final : public browse::BrowseCommand {
                 "take all keys that begin with <key>, and replace that beginning with <new key>");
     flags().add("overwrite", options_.overwrites, "replace keys that exist at the destination");
     flags().add("dry-run", options_.is_dry_run, "list the keys, and change nothing");
+    if (!options_.is_move) update_.add_to(flags());
+  }
+
+  Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override {
+    const Outcome<> done = BrowseCommand::run(context, args);
+    return done ? updated_ : done;
   }
 
  private:
@@ -366,7 +414,8 @@ class CopyCommand final : public browse::BrowseCommand {
       return fmt::format("the prefixes {} and {} overlap: one begins with the other",
                          go_quoted(args[0]), go_quoted(args[1]));
     }
-    return "";
+    if (update_.prunes && !options_.is_prefix) return "--prune needs --prefix";
+    return update_.mistake(args[0].ends_with('/') ? args[1] : args[0], options_.is_dry_run);
   }
 
   Status browse(const ctl::browse::Run& run, const std::vector<std::string>& args) override {
@@ -378,10 +427,14 @@ class CopyCommand final : public browse::BrowseCommand {
       run.context.err() << fmt::format("Warning: only one name ends with /, so {} becomes {}.\n",
                                        go_quoted(args[0] + rest), go_quoted(args[1] + rest));
     }
-    return Copying{run, options_}.run();
+    if (!update_.is_set()) return Copying{run, options_}.run();
+    updated_ = update_copies(run, root(), options_, update_);
+    return {};
   }
 
   CopyOptions options_;
+  ctl::browse::UpdateFlags update_;
+  Outcome<> updated_;  // --diff has an exit status of its own
 };
 
 }  // namespace
@@ -394,10 +447,15 @@ std::unique_ptr<Command> make_cp() {
                 "Copies the keys as they are at one revision. A copy shares the lease of its "
                 "source. If a\ndestination exists with another value or lease, nothing is copied "
                 "without --overwrite. Keys that\ndo not fit one transaction are copied in steps, "
-                "and so are Kubernetes objects. The command can\nbe run again.",
-            .examples = "  quoratectl cp app/port app/port.old\n"
-                        "  quoratectl cp --prefix staging/ prod/ --dry-run\n"
-                        "  quoratectl cp --prefix staging/ prod/ --overwrite",
+                "and so are Kubernetes objects. The command can\nbe run again.\n\n"
+                "--prune and --diff work as in `import`: see its help for the rules. --prune needs "
+                "--prefix, and both\nprefixes must end with a slash.",
+            .examples =
+                "  quoratectl cp app/port app/port.old\n"
+                "  quoratectl cp --prefix staging/ prod/ --dry-run\n"
+                "  quoratectl cp --prefix staging/ prod/ --overwrite\n"
+                "  quoratectl cp --prefix staging/ prod/ --overwrite --prune --diff  # review\n"
+                "  quoratectl cp --prefix staging/ prod/ --overwrite --prune --yes",
             .group = Group::key_value},
       CopyOptions{});
 }

@@ -26,11 +26,17 @@ Error entry_failure(const EntrySource& entries, const char* verb, const std::str
   return found.line == 0 ? Error{cause.code, text} : bad_line(found.line, text);
 }
 
-// Visits each entry, as `after`, with its stored key. Sets `unread` to a key that cannot be read.
-Status look_up(browse::Store& store, const EntrySource& entries, std::ostream& err,
+}  // namespace
+
+browse::Entry wanted_key(Entry&& entry) {
+  return {
+      .key = std::move(entry.key), .value = std::move(entry.value), .new_ttl = entry.ttl_seconds};
+}
+
+Status look_up(const browse::View& view, const EntrySource& entries, std::ostream& err,
                std::string& unread, FunctionRef<Status(const browse::Difference&)> visit) {
   TransferProgress progress{"comparing", Unit::keys, err};
-  browse::Lookup lookup{{store}};
+  browse::Lookup lookup{view};
   std::vector<std::string> keys;
   std::vector<std::optional<browse::Entry>> waiting;  // nothing for a deletion
   std::size_t waiting_bytes = 0;
@@ -59,19 +65,13 @@ Status look_up(browse::Store& store, const EntrySource& entries, std::ostream& e
     waiting_bytes += entry_bytes(entry);
     keys.push_back(entry.key);
     waiting.emplace_back();
-    if (!entry.is_deletion) {
-      waiting.back() = browse::Entry{.key = std::move(entry.key),
-                                     .value = std::move(entry.value),
-                                     .new_ttl = entry.ttl_seconds};
-    }
+    if (!entry.is_deletion) waiting.back() = wanted_key(std::move(entry));
     const bool is_full =
         std::ssize(keys) == browse::kOperationsMax || waiting_bytes >= kWaitingBytesMax;
     return is_full ? flush() : Status{};
   });
   return added ? flush() : added;
 }
-
-}  // namespace
 
 // A transaction without comparisons never runs its failure branch, but the branch counts as size.
 // It counts against the quota too.
@@ -100,15 +100,17 @@ Status check_size(browse::Store& store, const Entry& entry) {
   // The quota matters only if this key has to be written.
   if (!is_fit) return is_fit.error().code == Code::failed_precondition ? Status{} : is_fit.error();
   if (*is_fit) return {};
-  return bad_line(entry.line, fmt::format("{} and its value have {} bytes, which is more than the "
-                                          "request size limit; raise --max-request-bytes",
-                                          quoted_name(entry.key), entry_bytes(entry)));
+  const std::string text = fmt::format(
+      "{} and its value have {} bytes, which is more than the "
+      "request size limit; raise --max-request-bytes",
+      quoted_name(entry.key), entry_bytes(entry));
+  return entry.line == 0 ? Error{Code::invalid_argument, text} : bad_line(entry.line, text);
 }
 
 // A key that may not be read ends the writes at the same place as one that may not be written.
 Status BatchWriter::write(const EntrySource& entries, std::ostream& err) {
   std::string unread;
-  const Status planned = look_up(store_, entries, err, unread,
+  const Status planned = look_up({store_}, entries, err, unread,
                                  [this](const browse::Difference& pair) { return plan(pair); });
   if (planned || planned.error().code == Code::permission_denied) {
     Status done = store_.check_quota(totals_.growth);
@@ -119,11 +121,9 @@ Status BatchWriter::write(const EntrySource& entries, std::ostream& err) {
   return entry_failure(entries, options_.verb, unread, planned.error());
 }
 
-// A key that has a lease keeps it, so that a second import does not prolong the key's life.
 Status BatchWriter::plan(const browse::Difference& pair) {
-  const auto [present, wanted] = pair;
-  if (present != nullptr && wanted != nullptr && present->value == wanted->value &&
-      (wanted->new_ttl > 0 ? present->lease != 0 && !options_.ttls_read_at : present->lease == 0)) {
+  const browse::Entry* const wanted = pair.after;
+  if (pair.is_equal() && !(options_.ttls_read_at && wanted->new_ttl > 0)) {
     ++unchanged_;
     return {};
   }

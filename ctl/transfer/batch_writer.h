@@ -18,6 +18,13 @@ struct EntrySource {
   std::function<Status(const TakeEntry&)> for_each;  // may be called several times
 };
 
+// The key as it is to be stored.
+[[nodiscard]] browse::Entry wanted_key(Entry&& entry);
+
+// Visits each entry, as `after`, with its stored key. Sets `unread` to a key that cannot be read.
+Status look_up(const browse::View& view, const EntrySource& entries, std::ostream& err,
+               std::string& unread, FunctionRef<Status(const browse::Difference&)> visit);
+
 // False if the server would refuse the entry because of its size. Changes no key.
 Result<bool> fits(browse::Store& store, const Entry& entry);
 // The same question, with an error for a refusal.

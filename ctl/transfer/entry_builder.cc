@@ -81,6 +81,7 @@ Status EntryBuilder::begin_list(std::uint64_t line) {
   }
   if (Status allowed = check_start(line); !allowed) return allowed;
   if (places_.back() == Place::list) return no_entry(line);
+  if (places_.size() == 1) ++outer_values_;
   places_.push_back(Place::list);
   has_records_ = true;
   return {};
@@ -97,6 +98,7 @@ Status EntryBuilder::begin_object(std::uint64_t line) {
     return {};
   }
   if (Status allowed = check_start(line); !allowed) return allowed;
+  if (places_.size() == 1) ++outer_values_;
   places_.push_back(Place::object);
   object_line_ = line;
   return {};
@@ -168,6 +170,7 @@ Status EntryBuilder::take_as_map() {
 Status EntryBuilder::take_as_record() {
   if (earlier_map_line_) return map_not_alone(*earlier_map_line_, object_line_);
   has_records_ = true;
+  if (places_.size() == 1) has_outer_record_ = true;
   auto entry =
       records_.read(std::exchange(members_, {}), object_line_, response_ ? response_ : dialect_);
   if (!entry) return problems_.note(entry.error());

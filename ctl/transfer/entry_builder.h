@@ -39,6 +39,11 @@ class EntryBuilder final : public Events {
   // Call both at the end of the file.
   [[nodiscard]] Status finish() const { return records_.finish(); }
   [[nodiscard]] std::vector<std::string> warnings() const;
+  // True if the text was one list, response or map. A sequence of those, or of records, would look
+  // complete without its last ones.
+  [[nodiscard]] bool has_certain_end() const { return outer_values_ == 1 && !has_outer_record_; }
+  // True if the text is a response that says that more keys follow.
+  [[nodiscard]] bool is_partial() const { return is_partial_; }
 
  private:
   enum class Place : std::uint8_t { top, list, object, header, response };
@@ -61,6 +66,8 @@ class EntryBuilder final : public Events {
   std::vector<Place> places_{Place::top};  // the innermost is last
   std::optional<Dialect> response_;        // set while a response is open
   bool has_records_ = false;
+  std::uint64_t outer_values_ = 0;  // the lists and objects that are not within another
+  bool has_outer_record_ = false;
   bool is_partial_ = false;  // the last response says that more keys follow
   std::uint64_t object_line_ = 0;
   std::optional<std::uint64_t> map_line_;  // set once an object has turned out to be the map

@@ -32,7 +32,9 @@ Status Flattener::end_list() {
 Status Flattener::open(std::uint64_t line, std::optional<std::uint64_t> first_index) {
   if (levels_.size() == kNestingMax) return nested_too_deeply(line);
   const std::size_t folder_bytes = folder_.size();
-  if (!levels_.empty()) {
+  if (levels_.empty()) {
+    ++outer_maps_;
+  } else {
     if (awaits_name()) return nested_name(line);
     if (Status is_new = check_name(levels_.back().nested_lines); !is_new) return is_new;
     if (Status is_new = check_name(levels_.back().value_lines); !is_new) return is_new;

@@ -37,6 +37,8 @@ class Flattener final : public Events {
   [[nodiscard]] bool is_in_replaced_list(std::string_view key, std::uint64_t document) const;
   // The lists that are not within another list.
   [[nodiscard]] const ListSizes& outer_lists() const { return outer_lists_; }
+  // True if the text was one map. A sequence of maps would look complete without its last ones.
+  [[nodiscard]] bool has_certain_end() const { return outer_maps_ == 1; }
 
  private:
   struct Level {
@@ -62,6 +64,7 @@ class Flattener final : public Events {
   std::uint64_t document_ = 0;
   std::map<std::string, std::uint64_t, std::less<>> later_lists_;  // the last document, by folder
   ListSizes outer_lists_;
+  std::uint64_t outer_maps_ = 0;
 };
 
 }  // namespace quorate::ctl::transfer

@@ -1,4 +1,4 @@
-#include <cctype>
+#include <algorithm>
 #include <limits>
 #include <ostream>
 #include <unistd.h>
@@ -7,221 +7,273 @@
 
 #include "common/fs/temp_file.h"
 #include "common/json/writer.h"
-#include "ctl/shell/io/transfer_progress.h"
+#include "ctl/browse/update.h"
 #include "ctl/transfer/batch_writer.h"
 #include "ctl/transfer/commands.h"
-#include "ctl/transfer/documents.h"
-#include "ctl/transfer/duplicates.h"
-#include "ctl/transfer/entry_builder.h"
-#include "ctl/transfer/flattener.h"
-#include "ctl/transfer/format.h"
-#include "ctl/transfer/read/readers.h"
+#include "ctl/transfer/import_source.h"
 #include "ctl/transfer/stale_items.h"
-#include "ctl/v3/client/kube_objects.h"
-#include "ctl/v3/client_command.h"
-#include "ctl/v3/context.h"
+#include "ctl/v3/client/key_range.h"
 
 namespace quorate::ctl::transfer {
 namespace {
 
-constexpr const char* kNothingWritten = "Nothing was written.\n";
-
-// Errors that name a line get the file's name in front.
-Failure import_failure(const InputFile& file, const Error& error, std::string after) {
-  if (error.code != Code::invalid_argument) return {kExitError, error.message, std::move(after)};
-  return {kExitBadInput, file.name() + ", " + error.message, std::move(after)};
-}
-
-struct ImportOptions {
-  std::optional<Format> format;  // of --format
-  std::string prefix;
-  bool flattens = false;
-  bool skips_leased = false;
-  bool ignores_leases = false;
-};
-
-std::optional<Dialect> dialect_named_by(std::optional<Format> format) {
-  if (format == Format::etcd) return Dialect::etcd;
-  if (format == Format::kv) return Dialect::page;
-  return std::nullopt;
-}
-
-bool joins_words(const std::string& prefix, const std::string& key) {
-  const auto is_in_word = [](unsigned char c) { return std::isalnum(c) != 0; };
-  return !prefix.empty() && is_in_word(prefix.back()) && is_in_word(key.front());
-}
-
-// Reads and checks a whole file, and puts its entries into the spool.
-class FileCheck {
+// One run of `import`.
+class Importing {
  public:
-  // The arguments must outlive the check.
-  FileCheck(InputFile& file, const ImportOptions& options, browse::Store& store, Spool& spool,
-            std::ostream& err)
-      : file_{file},
-        file_bytes_{file.size()},
+  struct Options {
+    std::string path;
+    ImportOptions source;
+    browse::UpdateFlags update;
+    bool is_dry_run = false;
+  };
+  // The arguments must outlive this object.
+  Importing(v3::Context& context, v3::Client& client, const Options& options,
+            const SourceFiles& files)
+      : context_{context},
         options_{options},
-        store_{store},
-        spool_{spool},
-        source_{file,
-                [&store](std::size_t bytes) {
-                  return fits(store, {"k", std::string(bytes, 0)});
-                }},
-        progress_{"checking", Unit::bytes, err},
-        pipe_progress_{err} {}
+        files_{files},
+        store_{client, context.flags().command_timeout},
+        spool_{temp_directory(context.invocation().variable("TMPDIR"))} {}
 
-  // Returns the warnings.
-  Outcome<std::vector<std::string>> run();
-  [[nodiscard]] std::uint64_t skipped() const { return skipped_; }
-  [[nodiscard]] const ListSizes& lists() const { return flattener_.outer_lists(); }
+  Outcome<> read(InputFile& file);
+  Outcome<> write(const std::string& name);
+  Outcome<> update(const cli::Command& root);
 
  private:
-  Status read();
-  Status settle();
-  Status take(Entry&& entry);
+  [[nodiscard]] bool is_json() const {
+    return context_.printer().format() == v3::OutputFormat::json;
+  }
+  [[nodiscard]] EntrySource entries() const;
+  Result<bool> prefers_scan(browse::View& view);
+  Status scan(browse::Update& changes);
+  [[nodiscard]] Result<bool> may_delete(const std::string& key) const;
+  [[nodiscard]] std::string remark() const;
+  void add_skipped(json::Object& out) const;
+  void report(const BatchWriter& writer) const;
 
-  InputFile& file_;
-  const std::uint64_t file_bytes_;
-  const ImportOptions& options_;
-  browse::Store& store_;
-  Spool& spool_;
-  TextSource source_;
-  TransferProgress progress_;
-  ProgressLine pipe_progress_;
-  const TakeEntry take_entry_ = [this](Entry&& entry) { return take(std::move(entry)); };
-  Flattener flattener_{take_entry_};
-  DocumentCheck documents_;
-  Problems problems_;
-  std::vector<std::string> warnings_;
-  LineList nulls_;
-  LineList variables_;
-  LineList shell_syntax_;
-  Entry largest_;
-  std::uint64_t skipped_ = 0;
+  v3::Context& context_;
+  const Options& options_;
+  const std::string& prefix_ = options_.source.prefix;
+  const SourceFiles& files_;
+  browse::Store store_;
+  Spool spool_;
+  SourceFacts facts_;
+  std::vector<std::string> stale_;  // the items that the source's lists no longer have
+  bool repeats_prefix_ = false;     // each key of the source begins with the prefix already
 };
 
-Outcome<std::vector<std::string>> FileCheck::run() {
-  const std::string section = first_ini_section(source_.peek());
-  Status done = read();
-  if (done) done = settle();
-  if (!section.empty()) {
-    const std::string cause = quoted_name(section) +
-                              " begins an INI section, and INI files are not supported. Remove the "
-                              "sections, write full names as in db/port=5432, and use --format "
-                              "properties";
-    // Only .properties can read the header, as a name without a value.
-    if (done && problems_.is_empty()) {
-      warnings_.push_back(cause);
-    } else if (done || done.error().code == Code::invalid_argument) {
-      return import_failure(file_, {Code::invalid_argument, cause}, kNothingWritten);
+Outcome<> Importing::read(InputFile& file) {
+  auto facts = files_.is_directory
+                   ? read_source_directory(options_.path, files_.files, options_.source, store_,
+                                           spool_, context_.err())
+                   : read_source_file(file, options_.source, store_, spool_, context_.err());
+  if (!facts) return facts.error();
+  facts_ = std::move(*facts);
+  // The question is a write request, although it changes nothing.
+  if (spool_.count() > 0 && !options_.update.is_diff) {
+    const Status fit = check_size(store_, facts_.largest);
+    if (!fit) return import_failure(facts_.largest_file, fit.error(), kNothingWritten);
+  }
+  for (const std::string& text : facts_.warnings) context_.err() << "Warning: " << text << ".\n";
+  if (options_.update.prunes) {
+    if (spool_.count() > 0) return {};
+    return Failure{kExitBadInput,
+                   fmt::format("{} has no keys{}, and --prune refuses an empty source. To delete "
+                               "all keys of a prefix, use `del --prefix`",
+                               file.name(), remark()),
+                   kNothingWritten};
+  }
+  auto stale = find_stale_items(store_.client(), store_.timeout(), prefix_, facts_.lists, spool_);
+  if (!stale) return Failure{kExitError, stale.error().text, kNothingWritten};
+  stale_ = std::move(*stale);
+  return {};
+}
+
+// The deletions come last, so that an interruption loses no item that has only moved.
+EntrySource Importing::entries() const {
+  return {spool_.count(), [this](const TakeEntry& take) {
+            Status taken = spool_.for_each(take);
+            for (auto key = stale_.begin(); taken && key != stale_.end(); ++key) {
+              taken = take({.key = *key, .value = {}, .is_deletion = true});
+            }
+            return taken;
+          }};
+}
+
+Outcome<> Importing::write(const std::string& name) {
+  BatchWriter writer{store_, {.directory = spool_.directory(), .is_dry_run = options_.is_dry_run}};
+  if (const Status done = writer.write(entries(), context_.err()); !done) {
+    Failure failure = import_failure(name, done.error(), kNothingWritten);
+    failure.status = kExitError;
+    if (writer.may_have_written()) {
+      failure.after = fmt::format("{} of {} are imported. Run the import again for the rest.\n",
+                                  writer.stored(), key_count_text(spool_.count()));
+    }
+    return failure;
+  }
+  report(writer);
+  if (options_.is_dry_run && writer.totals().separates_objects()) {
+    context_.out().flush();
+    v3::note_separate_revisions("import", context_.err());
+  }
+  return {};
+}
+
+Outcome<> Importing::update(const cli::Command& root) {
+  browse::Update changes{
+      context_,
+      store_,
+      {.is_json = is_json(), .is_hex = context_.flags().output.hex},
+      {.flags = options_.update,
+       .scope = {prefix_},
+       .is_dry_run = options_.is_dry_run,
+       .may_delete = [this](const std::string& key) { return may_delete(key); }}};
+  const auto failure = [](const std::string& text) {
+    return Failure{kExitError, text, kNothingWritten};
+  };
+  if (const Status sorted = spool_.sort(); !sorted) return failure(sorted.error().message);
+  const auto scans = prefers_scan(changes.view());
+  Status done = scans ? Status{} : scans.error();
+  std::string unread;
+  if (done && *scans) {
+    done = scan(changes);
+    if (!done && done.error().code == Code::permission_denied) {
+      return failure(fmt::format("cannot read all keys below {}: {}", quoted_name(prefix_),
+                                 done.error().message));
+    }
+  } else if (done) {
+    done = look_up(changes.view(), entries(), context_.err(), unread,
+                   [&](const browse::Difference& pair) { return changes.add_pair(pair); });
+  }
+  if (done) done = changes.end_source();
+  if (!done) {
+    return failure((unread.empty() ? "" : "cannot read " + quoted_name(unread) + ": ") +
+                   done.error().message);
+  }
+  // During a `git checkout`, a file may be missing or half written for a moment.
+  if (options_.update.prunes && !options_.update.is_diff) {
+    const auto again = find_source_files(options_.path);
+    if (!again || again->files != files_.files) {
+      return failure("the source has changed while it was read; try again");
     }
   }
-  if (done && problems_.is_empty()) return std::move(warnings_);
-  std::vector<Failure> failures;
-  for (std::string& text : problems_.texts()) {
-    failures.push_back(import_failure(file_, {Code::invalid_argument, std::move(text)}, {}));
-  }
-  if (!done) failures.push_back(import_failure(file_, done.error(), {}));
-  Failure failure = failures.front();
-  for (std::size_t i = 1; i < failures.size(); ++i)
-    failure.after += "Error: " + failures[i].text + '\n';
-  failure.after += kNothingWritten;
-  return failure;
+  json::Object sums;
+  add_skipped(sums);
+  return changes.finish(root, remark(), std::move(sums));
 }
 
-Status FileCheck::read() {
-  if (source_.peek().starts_with("```")) {
-    return bad_line(1, "remove the lines with ```, which belong to Markdown");
-  }
-  const auto by_name = format_from_name(file_.name());
-  const auto format =
-      options_.format ? options_.format : format_from_content(source_.peek(), by_name);
-  if (format == Format::properties) return read_properties(source_, take_entry_);
-  if (format == Format::env) return read_env(source_, take_entry_);
-  using Shapes = EntryBuilder::Shapes;
-  const auto dialect = dialect_named_by(format);
-  EntryBuilder builder{
-      format == Format::ndjson || dialect ? Shapes::records : Shapes::records_or_map, dialect,
-      take_entry_, problems_};
-  Events& events = options_.flattens ? static_cast<Events&>(flattener_) : builder;
-  Status done = !format || format == Format::yaml
-                    ? read_yaml(source_, events, format ? Certainty::named : Certainty::assumed)
-                    : read_json(source_, events);
-  const bool is_named_json = (options_.format ? options_.format : by_name) == Format::json;
-  if (done && is_named_json && !source_.has_tokens()) {
-    return bad_line(1, "the file has no JSON value; did the export fail? For no keys, write []");
-  }
-  if (done && problems_.is_empty()) done = builder.finish();
-  for (std::string& warning : builder.warnings()) warnings_.push_back(std::move(warning));
-  return done;
+// Pages are faster than single keys, unless they are full of other keys. They need the permission
+// to read the whole prefix. Settles the revision of `view`.
+Result<bool> Importing::prefers_scan(browse::View& view) {
+  static constexpr std::uint64_t kStoredKeysPerEntryMax = 4;
+  if (options_.update.prunes) return true;
+  v3::pb::RangeRequest request;
+  request.set_key(browse::first_key(prefix_));
+  request.set_range_end(v3::prefix_end(prefix_));
+  request.set_count_only(true);
+  const auto all = store_.range(request);
+  if (!all) return all.error().code == Code::permission_denied ? Result<bool>{false} : all.error();
+  view.revision = all->header().revision();
+  return stale_.empty() &&
+         std::cmp_less_equal(all->count(), kStoredKeysPerEntryMax * spool_.count());
 }
 
-// The checks that need all entries.
-Status FileCheck::settle() {
-  if (Status merged = documents_.end_document(); !merged) return merged;
-  std::function<bool(const Entry&)> is_replaced;
-  if (flattener_.has_later_lists()) {
-    is_replaced = [this](const Entry& entry) {
-      const auto key = std::string_view{entry.key}.substr(options_.prefix.size());
-      return flattener_.is_in_replaced_list(key, entry.layer);
-    };
-  }
-  const auto replaced = settle_duplicates(spool_, is_replaced, problems_);
-  if (!replaced) return replaced.error();
-  const auto warn = [this](const LineList& lines, const char* text) {
-    if (!lines.is_empty()) warnings_.push_back(lines.text() + ": " + text);
-  };
-  warn(nulls_, "a name has null, a comment or no value, so its key gets an empty value");
-  warn(*replaced, "a later line sets the same key or list, and replaces this value");
-  warn(variables_, "${NAME} is stored as it is, and not expanded; so are $NAME and `command`");
-  warn(shell_syntax_,
-       "a shell would read this value differently; it is stored as it is. Put it in single quotes");
-  return spool_.count() > 0 ? check_size(store_, largest_) : Status{};
+Status Importing::scan(browse::Update& changes) {
+  // A stored key may come before the first entry, so this needs a pass of its own.
+  const std::string twice = prefix_ + prefix_;
+  repeats_prefix_ = spool_
+                        .for_each([&](Entry&& entry) {
+                          return entry.key.starts_with(twice) ? Status{} : Error{};
+                        })
+                        .has_value();
+  return spool_.for_each([&](Entry&& entry) { return changes.add(wanted_key(std::move(entry))); });
 }
 
-Status FileCheck::take(Entry&& entry) {
-  if (file_bytes_ > 0) {
-    progress_.show(source_.bytes_read(), file_bytes_);
-  } else if (pipe_progress_.is_due()) {
-    pipe_progress_.show("checked " + key_count_text(spool_.count()));
+Result<bool> Importing::may_delete(const std::string& key) const {
+  if (facts_.skipped_keys.contains(key)) return false;
+  if (repeats_prefix_ && !key.starts_with(prefix_ + prefix_)) {
+    return Error{
+        Code::failed_precondition,
+        fmt::format("the source's keys already begin with {}, as those of an export do. "
+                    "They would be stored below {}, and {} would be deleted. Remove the "
+                    "prefix from the source's keys",
+                    quoted_name(prefix_), quoted_name(prefix_ + prefix_), quoted_name(key))};
   }
-  if (Status merged = documents_.add(entry); !merged) return merged;
-  if (entry.key.empty()) return problems_.note(bad_line(entry.line, "the key is empty"));
-  if (options_.skips_leased && (entry.had_lease || entry.ttl_seconds > 0)) {
-    ++skipped_;
-    return {};
+  // A failed `render >db.yaml` leaves an empty file.
+  for (const auto& [folder, file] : facts_.empty_files) {
+    if (!key.starts_with(folder)) continue;
+    return Error{
+        Code::failed_precondition,
+        fmt::format("{} is empty, so the keys below {} would be deleted. If you mean that, "
+                    "remove the file",
+                    file, quoted_name(folder))};
   }
-  if (options_.ignores_leases) {
-    entry.ttl_seconds = 0;
-  } else if (entry.had_lease) {
-    return problems_.note(bad_line(
-        entry.line, quoted_name(entry.key) +
-                        " had a lease, and the file does not have its TTL. Skip such keys "
-                        "with --skip-leased, or store them without a lease with --ignore-leases"));
+  return true;
+}
+
+std::string Importing::remark() const {
+  std::string text;
+  if (facts_.skipped > 0) text += fmt::format("; {} more skipped for a lease", facts_.skipped);
+  if (files_.hidden > 0) {
+    text += fmt::format("; {} hidden {} skipped", files_.hidden,
+                        files_.hidden == 1 ? "file or directory" : "files or directories");
   }
-  if (entry.is_null) nulls_.add(entry.line);
-  if (entry.has_variable) variables_.add(entry.line);
-  if (entry.has_shell_syntax && !entry.has_variable) shell_syntax_.add(entry.line);
-  if (spool_.count() == 0 && joins_words(options_.prefix, entry.key)) {
-    warnings_.push_back("--prefix does not end with /, so the first key is " +
-                        quoted_name(options_.prefix + entry.key));
+  return text;
+}
+
+void Importing::add_skipped(json::Object& out) const {
+  out.add_unless_empty("skipped", facts_.skipped).add_unless_empty("hidden", files_.hidden);
+}
+
+void Importing::report(const BatchWriter& writer) const {
+  const browse::Totals& counts = writer.totals();
+  if (is_json()) {
+    json::Object out;
+    out.add("keys", spool_.count()).add("created", counts.created).add("changed", counts.changed);
+    out.add("unchanged", writer.unchanged()).add_unless_empty("deleted", counts.deleted);
+    add_skipped(out);
+    context_.out() << out.add("dry_run", options_.is_dry_run).line();
+    return;
   }
-  entry.key.insert(0, options_.prefix);
-  Status added = spool_.add(entry);
-  if (entry_bytes(entry) > entry_bytes(largest_)) largest_ = std::move(entry);
-  return added;
+  context_.out() << fmt::format(
+      "{} {}: {} created, {} changed, {} unchanged{}{}\n",
+      options_.is_dry_run ? "would import" : "imported", key_count_text(spool_.count()),
+      counts.created, counts.changed, writer.unchanged(),
+      counts.deleted == 0 ? "" : fmt::format(", {} deleted", counts.deleted), remark());
 }
 
 constexpr const char* kImportDescription =
     R"(Writes the keys of a file that `export` wrote, or of a map such as {"app/name": "demo"}.
 Also reads the output of `consul kv export` and of `get -w json`, and files compressed with
-gzip or zstd. Without a file, or with the name -, reads standard input.
+gzip or zstd. Without a file, or with the name -, reads standard input. In a directory, each
+file's relative path is a key, and its bytes are the value.
 
 The whole file is checked before anything is written. A key is skipped if its value is
 unchanged, and it would neither gain nor lose a lease. So you can repeat an import. A key with a
 TTL is attached to a new lease. Keys with equal TTLs may share a lease.
 
 With --flatten, a list replaces the stored list: the keys at and below the consecutive indexes
-from 0 are deleted, unless the file sets them. No other key is ever deleted.
+from 0 are deleted, unless the file sets them. Only --prune deletes other keys.
+
+In a directory:
+- With --flatten, a YAML, JSON, .properties or .env file becomes a folder of its name without the
+  extension: `port: 1` in db.yaml gives db/port. Two files that give one key are an error.
+- Names that begin with a dot, such as .git, are skipped, and the summary counts them.
+- A link must end inside the directory, as those of a mounted ConfigMap do.
+
+--prune makes the prefix equal to the source: it also deletes the keys that the source lacks.
+- It shows its plan and asks, unless --yes is given. It prints the revision for `undo`.
+- It keeps keys with a lease. It skips a key that has changed since the plan, and exits with 1.
+- Deletions come last. A plan of up to 128 keys and 1 MiB is atomic, unless a key is skipped or
+  is a Kubernetes object.
+- It needs a prefix that ends with a slash, and the permission to read all of it. It changes
+  nothing unless the user may write each key of the plan.
+- It refuses an empty source, an empty file whose keys it would delete, and a source that
+  changes while it is read. From a pipe, it takes only one JSON list or map, whose end is certain.
+- It refuses to delete all present keys of the prefix. To start afresh, use `del --prefix`.
+
+--diff prints what would change, as `diff` does, and writes nothing. It exits with 0 if nothing
+would change, and with 9 otherwise. It needs only read permission.
 
 These are errors: duplicate or empty keys, unknown fields, null in a record, nested values without
 --flatten, mixed record formats, and values larger than the server's --max-request-bytes. Up to
@@ -253,8 +305,8 @@ class Import final : public v3::ClientCommand {
  public:
   Import()
       : ClientCommand{
-            {.use = "import [options] [<filename>]",
-             .summary = "Write the keys of a JSON, YAML, .properties or .env file",
+            {.use = "import [options] [<filename> | <directory>]",
+             .summary = "Write the keys of a JSON, YAML, .properties or .env file, or a directory",
              .description = kImportDescription,
              .examples =
                  "  quoratectl import app.yaml\n"
@@ -262,43 +314,60 @@ class Import final : public v3::ClientCommand {
                  "  echo '{\"app/name\": \"demo\"}' | quoratectl import\n"
                  "  quoratectl import --flatten settings.yaml # db: {port: 1} gives db/port\n"
                  "  quoratectl import --prefix shop/ application.properties\n"
-                 "  consul kv export | quoratectl import",
+                 "  consul kv export | quoratectl import\n"
+                 "  quoratectl import config/ --prefix app/ --flatten --prune --diff  # review\n"
+                 "  quoratectl import config/ --prefix app/ --flatten --prune --yes   # apply",
              .group = Group::key_value}} {
     flags().add("format", format_,
                 "ndjson, json, yaml, properties or env; for a bare list of records, etcd or kv "
                 "(default: inferred from the file's name or content)");
-    flags().add("prefix", options_.prefix, "put this text before each key, such as shop/");
-    flags().add("dry-run", is_dry_run_, "check the file and count the changes, but make none");
-    flags().add("flatten", options_.flattens,
+    flags().add("prefix", options_.source.prefix, "put this text before each key, such as shop/");
+    flags().add("dry-run", options_.is_dry_run,
+                "check the file and count the changes, but make none");
+    flags().add("flatten", options_.source.flattens,
                 "store each value of nested maps and lists under its own key");
-    flags().add("skip-leased", options_.skips_leased, "skip the keys that have a TTL or a lease");
-    flags().add("ignore-leases", options_.ignores_leases,
+    flags().add("skip-leased", options_.source.skips_leased,
+                "skip the keys that have a TTL or a lease");
+    flags().add("ignore-leases", options_.source.ignores_leases,
                 "store keys that have a TTL or a lease as permanent keys");
+    options_.update.add_to(flags());
   }
 
   Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override;
 
  private:
-  Outcome<> import_file(v3::Context& context, v3::Client& client, InputFile& file) const;
-  void report(v3::Context& context, const BatchWriter& writer, std::uint64_t skipped) const;
-
   std::string format_;
-  ImportOptions options_;
-  bool is_dry_run_ = false;
+  Importing::Options options_;
 };
 
 Outcome<> Import::run(v3::Context& context, const std::vector<std::string>& args) {
   if (args.size() > 1 || (args.empty() && is_terminal(STDIN_FILENO))) {
-    return bad_args("import needs one file, or - for standard input");
+    return bad_args("import needs one file, or - for standard input, or a directory");
   }
   const auto format = input_format_from_flag(format_);
   if (!format) return format.error();
-  options_.format = *format;
-  if (options_.skips_leased && options_.ignores_leases) {
+  options_.source.format = *format;
+  if (options_.source.skips_leased && options_.source.ignores_leases) {
     return bad_args("choose one of --skip-leased and --ignore-leases");
   }
-  auto file = InputFile::open(args.empty() ? "-" : args[0]);
+  if (std::string wrong = options_.update.mistake(options_.source.prefix, options_.is_dry_run);
+      !wrong.empty()) {
+    return bad_args(std::move(wrong));
+  }
+  options_.path = args.empty() ? "-" : args[0];
+  auto file = InputFile::open(options_.path);
   if (!file) return Failure{kExitError, file.error().message};
+  const auto files = find_source_files(options_.path);
+  if (!files) {
+    return Failure{files.error().code == Code::invalid_argument ? kExitBadInput : kExitError,
+                   files.error().message, kNothingWritten};
+  }
+  if (files->is_directory && *format) {
+    return bad_args("in a directory, each file's name tells its format: omit --format");
+  }
+  options_.source.prunes = options_.update.prunes;
+  options_.source.is_pipe = files->is_pipe();
+  if (options_.update.is_set()) context.prompt_on_standard_error();
   auto config = context.client_config();
   if (!config) return config.error();
   const v3::OutputFormat output = context.printer().format();
@@ -313,67 +382,9 @@ Outcome<> Import::run(v3::Context& context, const std::vector<std::string>& args
   }
   const auto client = v3::Client::make(context.loop(), *config, context.err());
   if (!client) return client.error();
-  return import_file(context, **client, *file);
-}
-
-Outcome<> Import::import_file(v3::Context& context, v3::Client& client, InputFile& file) const {
-  const std::string directory = temp_directory(context.invocation().variable("TMPDIR"));
-  Spool spool{directory};
-  browse::Store store{client, context.flags().command_timeout};
-  std::optional<FileCheck> check{std::in_place, file, options_, store, spool, context.err()};
-  const auto warnings = check->run();
-  const std::uint64_t skipped = check->skipped();
-  const ListSizes lists = check->lists();
-  check.reset();  // clears its progress line
-  if (!warnings) return warnings.error();
-  for (const std::string& warning : *warnings) context.err() << "Warning: " << warning << ".\n";
-  const auto stale =
-      find_stale_items(client, context.flags().command_timeout, options_.prefix, lists, spool);
-  if (!stale) return Failure{kExitError, stale.error().text, kNothingWritten};
-  // The deletions come last, so that an interruption loses no item that has only moved.
-  const auto for_each = [&](const TakeEntry& take) {
-    Status taken = spool.for_each(take);
-    for (auto key = stale->begin(); taken && key != stale->end(); ++key) {
-      taken = take({.key = *key, .value = {}, .is_deletion = true});
-    }
-    return taken;
-  };
-  BatchWriter writer{store, {.directory = directory, .is_dry_run = is_dry_run_}};
-  if (const Status done = writer.write({spool.count(), for_each}, context.err()); !done) {
-    Failure failure = import_failure(file, done.error(), kNothingWritten);
-    failure.status = kExitError;
-    if (writer.may_have_written()) {
-      failure.after = fmt::format("{} of {} are imported. Run the import again for the rest.\n",
-                                  writer.stored(), key_count_text(spool.count()));
-    }
-    return failure;
-  }
-  report(context, writer, skipped);
-  if (is_dry_run_ && writer.totals().separates_objects()) {
-    context.out().flush();
-    v3::note_separate_revisions("import", context.err());
-  }
-  return {};
-}
-
-void Import::report(v3::Context& context, const BatchWriter& writer, std::uint64_t skipped) const {
-  const browse::Totals& counts = writer.totals();
-  const auto keys =
-      static_cast<std::uint64_t>(counts.created + counts.changed + writer.unchanged());
-  if (context.printer().format() == v3::OutputFormat::json) {
-    json::Object out;
-    out.add("keys", keys).add("created", counts.created).add("changed", counts.changed);
-    out.add("unchanged", writer.unchanged()).add_unless_empty("deleted", counts.deleted);
-    out.add_unless_empty("skipped", skipped);
-    context.out() << out.add("dry_run", is_dry_run_).line();
-    return;
-  }
-  context.out() << fmt::format(
-      "{} {}: {} created, {} changed, {} unchanged{}{}\n",
-      is_dry_run_ ? "would import" : "imported", key_count_text(keys), counts.created,
-      counts.changed, writer.unchanged(),
-      counts.deleted == 0 ? "" : fmt::format(", {} deleted", counts.deleted),
-      skipped == 0 ? "" : fmt::format("; {} more skipped for a lease", skipped));
+  Importing importing{context, **client, options_, *files};
+  if (Outcome<> read = importing.read(*file); !read) return read;
+  return options_.update.is_set() ? importing.update(root()) : importing.write(file->name());
 }
 
 }  // namespace

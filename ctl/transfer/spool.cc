@@ -1,6 +1,8 @@
 #include "ctl/transfer/spool.h"
 
+#include <algorithm>
 #include <cstring>
+#include <numeric>
 
 #include <fmt/format.h>
 
@@ -56,20 +58,56 @@ Status Spool::write_chunk() {
   return {};
 }
 
-Status Spool::for_each(const TakeEntry& take) const {
+Status Spool::sort() {
+  if (is_ascending_ || !sorted_.empty()) return {};
+  std::vector<std::pair<std::string, Place>> places;
+  places.reserve(count());
   std::uint64_t position = 0;
-  const TakeEntry take_kept = [&](Entry&& entry) {
-    return dropped_.contains(position++) ? Status{} : take(std::move(entry));
-  };
+  std::uint64_t offset = 0;
+  Status read = for_each_added([&](Entry&& entry) -> Status {
+    const Place place{offset, sizeof(SpoolHeader) + entry.key.size() + entry.value.size()};
+    if (!dropped_.contains(position++)) places.emplace_back(std::move(entry.key), place);
+    offset += place.bytes;
+    return {};
+  });
+  if (!read) return read;
+  std::ranges::stable_sort(places, [](const auto& a, const auto& b) { return a.first < b.first; });
+  for (const auto& [key, place] : places) sorted_.push_back(place);
+  return {};
+}
+
+Status Spool::for_each(const TakeEntry& take) const {
+  if (sorted_.empty()) {
+    std::uint64_t position = 0;
+    return for_each_added([&](Entry&& entry) {
+      return dropped_.contains(position++) ? Status{} : take(std::move(entry));
+    });
+  }
+  const auto file_bytes =
+      std::accumulate(chunk_sizes_.begin(), chunk_sizes_.end(), std::uint64_t{0});
+  std::string bytes;
+  for (const Place& place : sorted_) {
+    if (place.offset >= file_bytes) {
+      bytes.assign(chunk_, place.offset - file_bytes, place.bytes);
+    } else {
+      bytes.resize(place.bytes);
+      if (const Status read = file_.read(place.offset, bytes); !read) return failure(read.error());
+    }
+    if (Status taken = take_chunk(bytes, take); !taken) return taken;
+  }
+  return {};
+}
+
+Status Spool::for_each_added(const TakeEntry& take) const {
   std::string chunk;
   std::uint64_t offset = 0;
   for (const std::size_t size : chunk_sizes_) {
     chunk.resize(size);
     if (const Status read = file_.read(offset, chunk); !read) return failure(read.error());
     offset += size;
-    if (Status taken = take_chunk(chunk, take_kept); !taken) return taken;
+    if (Status taken = take_chunk(chunk, take); !taken) return taken;
   }
-  return take_chunk(chunk_, take_kept);
+  return take_chunk(chunk_, take);
 }
 
 Error Spool::failure(const Error& cause) const {

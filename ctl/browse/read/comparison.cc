@@ -26,15 +26,12 @@ Result<std::int64_t> compare(Entries& before, Entries& after, ProgressLine& prog
     if (!right) return right.error();
     Difference pair{*left, *right};
     if (pair.before == nullptr && pair.after == nullptr) return keys - 1;
-    bool is_same = false;
     if (pair.before != nullptr && pair.after != nullptr) {
       const int order = pair.before->key.compare(pair.after->key);
-      is_same = order == 0 && pair.before->value == pair.after->value &&
-                pair.before->lease == pair.after->lease;
       if (order < 0) pair.after = nullptr;
       if (order > 0) pair.before = nullptr;
     }
-    if (!is_same) {
+    if (!pair.is_equal()) {
       if (Status visited = visit(pair); !visited) return visited.error();
     }
     if (pair.before != nullptr) before.pop();

@@ -17,6 +17,12 @@ struct Difference {
   const Entry* after = nullptr;
 
   [[nodiscard]] const std::string& key() const { return (before != nullptr ? before : after)->key; }
+  // True if a pair of entries turns out not to differ. Any lease satisfies a `new_ttl`, so that a
+  // second import does not prolong the key's life.
+  [[nodiscard]] bool is_equal() const {
+    if (before == nullptr || after == nullptr || before->value != after->value) return false;
+    return after->new_ttl > 0 ? before->lease != 0 : before->lease == after->lease;
+  }
 };
 
 // Visits the differences in the order of the keys. `progress` counts the keys; a visit that prints

@@ -18,7 +18,9 @@ foreach name : [
   )
 endforeach
 
-foreach name : ['copy', 'decode', 'edit', 'list', 'objects', 'past', 'pattern', 'undo_note', 'when']
+foreach name : [
+  'copy', 'decode', 'edit', 'list', 'objects', 'past', 'pattern', 'prune', 'undo_note', 'when',
+]
   foreach suffix, server : {'' : ['--server', quorate], '_etcd' : []}
     test(
       'ctl_browse_' + name + suffix,

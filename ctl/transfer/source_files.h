@@ -1,0 +1,34 @@
+// Finds the files that an import reads: one file, or those of a directory at any depth.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "common/result.h"
+
+namespace quorate::ctl::transfer {
+
+struct SourceFile {
+  std::string name;  // the path below the directory
+  std::uint64_t bytes = 0;
+  // These show that the file was replaced or written.
+  std::uint64_t inode = 0;
+  std::int64_t modified_ns = 0;
+
+  friend bool operator==(const SourceFile&, const SourceFile&) = default;
+};
+
+struct SourceFiles {
+  bool is_directory = false;
+  std::vector<SourceFile> files;  // by their names. A pipe has none.
+  std::uint64_t hidden = 0;       // the files and directories that were skipped
+
+  [[nodiscard]] bool is_pipe() const { return !is_directory && files.empty(); }
+};
+
+// The path "-" is standard input. Within a directory, names that begin with a dot are skipped. Any
+// other name must lead to a file or a directory inside it, and each directory must be readable.
+Result<SourceFiles> find_source_files(const std::string& path);
+
+}  // namespace quorate::ctl::transfer

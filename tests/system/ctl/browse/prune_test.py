@@ -1,0 +1,421 @@
+"""`import DIRECTORY`, and --diff and --prune of `import` and `cp`. A prune deletes what the source
+lacks, and nothing else."""
+
+import json
+import os
+import pathlib
+import re
+import subprocess
+
+from browse_case import WAIT_SECONDS, BrowseCase, Terminal
+from support.cases.shared_server import main
+from support.cluster import form, kept_in_sight, leader_of, start_all
+from support.cluster_member import ClusterMember
+from support.ctl import CTL, endpoints, run_ctl
+from support.encoding import b64
+from support.etcd import ETCD
+from support.relay import Relay
+from support.waiting import wait_for
+
+FILES = {"db.yaml": "port: 5432\nhosts: [a, b]\n", "motd": "hello\n"}
+FLAT = {"app/db/port": "5432", "app/db/hosts/0": "a", "app/db/hosts/1": "b", "app/motd": "hello\n"}
+PLAN = ["create app/db/hosts/1", "change app/db/port", "delete app/a", "delete app/z"]
+
+
+class HookedRelay(Relay):
+    """Calls `hook` before it passes on a response. An OSError of the hook cuts the connection."""
+
+    def __init__(self, server, hook):
+        self.hook = hook
+        super().__init__(server.client_port)
+
+    def chunks_of(self, source):
+        for chunk in super().chunks_of(source):
+            if not self.is_client(source):
+                self.hook()
+            yield chunk
+
+
+class FilesCase(BrowseCase):
+    def setUp(self):
+        super().setUp()
+        self.root = pathlib.Path(self.directory, "config")
+        self.root.mkdir()
+        self.load = ["import", self.root, "--prefix=app/", "--flatten"]
+        self.prune = [*self.load, "--prune"]
+
+    def write(self, files):
+        for name, content in files.items():
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.root / name).write_bytes(content.encode(errors="surrogateescape"))
+
+    def pairs(self):
+        return {key.decode(): value.decode(errors="surrogateescape")
+                for key, (value, _) in self.stored().items()}
+
+    def drift(self):
+        """The store differs from the files as PLAN says. Returns the revision."""
+        self.write(FILES)
+        for key, value in (FLAT | {"app/db/port": "1", "app/a": "x", "app/z": "y"}).items():
+            self.put(key, value)
+        return self.delete("app/db/hosts/1")
+
+    def unchanged_by(self, *words, status=1, **options):
+        """Returns standard error."""
+        before = self.revision()
+        done = run_ctl(*self.command(*words)[1:], status=status, env=self.environment,
+                       timeout=WAIT_SECONDS, **options)
+        self.assertEqual(self.revision(), before)
+        return done.stderr
+
+
+class Directories(FilesCase):
+    def test_paths_are_keys_and_bytes_are_values(self):
+        files = FILES | {"a/b/raw": "\ufeff\r\n\0\udcff", "empty": "", "a.b": "1", "größe": "2"}
+        self.write(files | {".git/config": "", "a/.env": "A=1"})
+        self.assertEqual(self.lines("import", self.root, "--prefix=app/"),
+                         ["imported 6 keys: 6 created, 0 changed, 0 unchanged; "
+                          "2 hidden files or directories skipped"])
+        self.assertEqual(self.pairs(), {"app/" + name: value for name, value in files.items()})
+        again = self.json("import", f"{self.root}/", "--prefix=app/")
+        self.assertEqual((again["unchanged"], again["hidden"]), (6, 2))
+
+    def test_flatten_makes_a_folder_of_each_known_format(self):
+        raw = {"x.toml": "a = 1", "x.ndjson": "{}", "x.yaml.gz": "z", "x.env.local": "A=1"}
+        self.write(FILES | raw | {"s/a.v1.JSON": '{"b": {"c": 1}}', "s/p.properties": "a.b=2\r\n",
+                                  "prod.env": "\ufeffA=3\nA=4", "db.yml": "user: ann"})
+        self.assertIn("prod.env, line 1: a later line", self.run_ctl(*self.load).stderr)
+        self.assertEqual(self.pairs(), FLAT | {"app/" + name: raw[name] for name in raw} | {
+            "app/s/a.v1/b/c": "1", "app/s/p/a.b": "2", "app/prod/A": "4", "app/db/user": "ann"})
+        self.write({"db.yaml": "hosts: [a]", "prod.env": ""})
+        self.assertEqual(self.json(*self.load)["deleted"], 1)
+        self.assertEqual(self.pairs()["app/db/port"], "5432")
+
+    def test_a_mounted_config_map(self):
+        self.write({"..2026_12_24/db.yaml": FILES["db.yaml"], "..2026_12_24/s/motd": "hi"})
+        (self.root / "..data").symlink_to("..2026_12_24")
+        for name in ("db.yaml", "s"):
+            (self.root / name).symlink_to("..data/" + name)
+        link = pathlib.Path(self.directory, "link")
+        link.symlink_to(self.root)
+        self.lines("import", link, "--flatten")
+        self.assertEqual(sorted(self.pairs()), ["db/hosts/0", "db/hosts/1", "db/port", "s/motd"])
+
+    def test_a_bad_file_stops_everything(self):
+        self.drift()
+        pathlib.Path(self.directory, "config2").write_text("secret")
+        for name, make, expected in (
+            ("out", lambda path: path.symlink_to("../config2"), "outside the directory"),
+            ("up", lambda path: path.symlink_to(".."), "outside the directory"),
+            ("gone", lambda path: path.symlink_to("none"), "cannot be followed"),
+            ("loop", lambda path: path.symlink_to("."), "leads back"),
+            ("pipe", os.mkfifo, "neither a file nor a directory"),
+            ("z.yaml", lambda path: path.write_text("a: [1"), "z.yaml, line"),
+            ("z.json", lambda path: path.write_text(""), "no JSON value"),
+            ("db.env", lambda path: path.write_text("port=1"), 'db.yaml both give .*"app/db/port"'),
+            ("large", lambda path: path.write_bytes(bytes(1_600_000)), "--max-request-bytes"),
+            ("huge", lambda path: (path.touch(), os.truncate(path, 1 << 36)), "request size limit"),
+        ):
+            with self.subTest(name):
+                make(self.root / name)
+                error = self.unchanged_by(*self.prune, "-y", status=3)
+                (self.root / name).unlink()
+                self.assertRegex(error, f"(?s)config/{name}.*Nothing was written")
+                self.assertRegex(error, expected)
+
+    def test_an_unreadable_file_or_directory_stops_everything(self):
+        self.write({"s/k": "v"})
+        self.put("app/s/k")
+        before = self.drift()
+        # Without these capabilities, root obeys the modes.
+        capabilities = "-dac_override,-dac_read_search"
+        wrapper = ["setpriv", "--bounding-set=" + capabilities, "--inh-caps=" + capabilities]
+        for name, mode in (("s/k", 0), ("s", 0), ("s", 0o400), ("db.yaml", 0)):
+            (self.root / name).chmod(mode)
+            done = subprocess.run([*(wrapper if os.geteuid() == 0 else []),
+                                   *self.command(*self.prune, "-y")],
+                                  capture_output=True, text=True, check=False)
+            (self.root / name).chmod(0o700)
+            self.assertRegex(done.stderr, f"cannot read .*config/{name}.*: permission denied")
+            self.assertEqual((done.returncode, self.revision()), (1, before))
+
+
+class Prunes(FilesCase):
+    def test_a_prune_is_atomic_repeatable_and_can_be_undone(self):
+        self.put_all(["app", "app0", "apple/x"])
+        self.put("app/lock", "held", self.grant())
+        before = self.drift()
+        shown = [*PLAN, "1 to create, 1 to change, 2 to delete. Spared for a lease: 1 key."]
+        sums = "4 keys: 1 created, 1 changed, 2 unchanged, 2 deleted"
+        self.assertEqual(self.lines(*self.prune, "--dry-run"), [*shown, "would import " + sums])
+        self.assertEqual(self.lines(*self.prune, "--yes"), [
+            *shown, "imported " + sums, f"Revision {before} has the state before this import."])
+        self.assertEqual(self.pairs(),
+                         FLAT | {"app": "v", "app0": "v", "apple/x": "v", "app/lock": "held"})
+        self.assertEqual(self.json(*self.prune, "--yes"), {
+            "keys": 4, "created": 0, "changed": 0, "unchanged": 4, "deleted": 0, "spared": 1,
+            "dry_run": False})
+        self.assertEqual(self.lines(*self.prune, "--diff"), [])
+        self.assertEqual(self.revision(), before + 1)
+        self.lines("undo", "app/", f"--to-revision={before}", "-y")
+        self.assertEqual(self.stored(), self.stored(before))
+
+    def test_diff_prints_what_the_diff_command_prints_afterwards(self):
+        for more in ([], ["--prune"]):
+            before = self.drift()
+            text = self.run_ctl(*self.load, *more, "--diff", status=9)
+            as_json = self.run_ctl(*self.load, *more, "--diff", "-w=json", status=9)
+            found = json.loads(as_json.stdout)
+            self.assertEqual((self.revision(), found["revision"]), (before, before))
+            self.lines(*self.load, *more, "--yes")
+            self.assertEqual(text.stdout.splitlines(),
+                             self.lines("diff", "--from-revision", before))
+            made = self.json("diff", "--from-revision", before)["changes"]
+            for change in made:
+                change.get("after", {}).pop("mod_revision", None)
+            self.assertEqual(found["changes"], made)
+
+    def test_random_sources_in_any_order_and_size(self):
+        names = [f"{a}{b}{c}" for a in "abcdefgh" for b in ("", "/", "-", "0") for c in range(20)]
+        file = self.root / "keys.json"
+        for size in (1, 30, 30_000):
+            self.put("app/kept")
+            wanted = {name: self.random.choice("xy") * size
+                      for name in self.random.sample(sorted(set(names)), 200)} | {"kept": "v"}
+            file.write_text(json.dumps(wanted))
+            self.lines("import", file, "--prefix=app/", "--prune", "-y")
+            self.assertTrue(self.pairs() == {"app/" + name: wanted[name] for name in wanted})
+
+    def test_deletions_come_last_and_are_always_listed(self):
+        self.write({f"z{n:03}": "v" for n in range(200)} | {"kept": "v"} |
+                   {"object": '{"apiVersion":"v1","kind":"Pod"}'})
+        self.put("app/old-object", '{"apiVersion":"v1","kind":"Pod"}')
+        before = self.put_all(["app/a", "app/kept"])
+        shown = self.run_ctl(*self.prune, "-y").stdout
+        self.assertIn("delete app/a\ndelete app/old-object\n... and 161 more", shown)
+        changes = self.json("log", "--from-revision", before)["changes"]
+        revisions = {kind: [each["revision"] for each in changes if each["change"] == kind]
+                     for kind in ("created", "deleted")}
+        self.assertLessEqual(max(revisions["created"]), min(revisions["deleted"]))
+        self.assertEqual(len(set(revisions["deleted"])), 2)
+
+    def test_nothing_is_written_without_consent(self):
+        before = self.drift()
+        self.assertIn("Add --yes", self.unchanged_by(*self.prune, status=128))
+        for typed in ("n\n", "\n", "\x04"):
+            terminal = self.terminal(*self.prune)
+            terminal.await_text("Make 4 changes? [y/N]")
+            status, screen = terminal.finish(typed)
+            self.assertIn("\n".join(PLAN), screen)
+            self.assertEqual((status, self.revision()), (1, before))
+
+    def test_a_key_that_changes_after_the_plan_stays_and_a_compaction_does_no_harm(self):
+        self.drift()
+        terminal = self.terminal(*self.prune)
+        terminal.await_text("[y/N]")
+        theirs = dict.fromkeys(["app/a", "app/db/port", "app/db/hosts/1", "app/new"], "theirs")
+        self.compact(before := self.put_all(theirs, "theirs"))
+        status, screen = terminal.finish("y\n")
+        self.assertEqual((status, self.pairs()), (1, FLAT | theirs))
+        self.assertEqual(re.findall(r"Skipped: (\S+) \(it has changed", screen),
+                         ["app/db/hosts/1", "app/db/port", "app/a"])
+        subprocess.run(re.search(r"To restore it, run:\n(.*)", screen)[1] + " --yes", shell=True,
+                       check=True, capture_output=True)
+        self.assertEqual(self.stored(), self.stored(before))
+
+    def test_a_wrong_prefix_or_source_is_refused(self):
+        self.drift()
+        for prefix in ("", "app"):
+            self.assertIn("ends with /", self.unchanged_by(
+                "import", self.root, "--prune", "-y", "--prefix=" + prefix, status=128))
+        other = pathlib.Path(self.directory, "other")
+        (other / ".git").mkdir(parents=True)
+        prune = ["--prefix=app/", "--prune", "-y"]
+        self.assertIn("empty source", self.unchanged_by("import", other, *prune, status=3))
+        (other / "k.yaml").write_text("# nothing\n")
+        self.assertIn("empty source",
+                      self.unchanged_by("import", other / "k.yaml", *prune, status=3))
+        self.put("app/lock", "held", self.grant())
+        for more in ([], ["--diff"]):
+            self.assertRegex(self.unchanged_by("import", other, *prune, *more),
+                             "delete all present keys.*del --prefix app/")
+
+    def test_an_export_is_refused_even_after_it_was_imported_below_the_prefix(self):
+        self.drift()
+        file = self.root / "export.json"
+        self.run_ctl("export", "app/", file)
+        for _ in range(2):
+            self.assertIn('already begin with "app/"',
+                          self.unchanged_by("import", file, "--prefix=app/", "--prune", "-y"))
+            self.lines("import", file, "--prefix=app/")
+
+    def test_an_empty_file_deletes_nothing(self):
+        self.drift()
+        self.write({"db.yaml": "\n", "placeholder.env": ""})
+        self.assertIn("db.yaml is empty", self.unchanged_by(*self.prune, "-y"))
+        self.write({"db.yaml": "{}"})
+        self.lines(*self.prune, "-y")
+        self.assertEqual(list(self.pairs()), ["app/motd"])
+
+    def test_a_pipe_must_have_a_certain_end(self):
+        self.put_all(["app/a", "app/b"])
+        prune = ["import", "--prefix=app/", "--prune", "-y"]
+        record = '{"key": "a", "value": "v"}\n'
+        for text, more in (("a: v\n", []), ("a=v\n", ["--format=env"]), (record, []),
+                           (record, ["--format=json"]), (f"[{record}][]", []),
+                           ('{"a": "v"}{"c": "v"}', ["--flatten"])):
+            self.assertIn("a pipe may end early",
+                          self.unchanged_by(*prune, *more, input=text, status=3))
+        self.assertIn("truncated", self.unchanged_by(*prune, input="[" + record, status=3))
+        page = json.dumps({"kvs": [{"key": b64("a"), "value": b64("v")}], "more": True})
+        self.assertIn("truncated by a limit", self.unchanged_by(*prune, input=page, status=3))
+        for text, more in ((f"[{record}]", []), ('{"a": "v"}', []), ('{"a": "v"}', ["--flatten"])):
+            self.put("app/b")
+            run_ctl(*self.command(*prune, *more)[1:], input=text, status=0)
+            self.assertEqual(self.pairs(), {"app/a": "v"})
+
+    def test_a_key_that_skip_leased_leaves_out_is_not_deleted(self):
+        self.put_all(["app/a", "app/b", "app/c"])
+        self.write({"f": '{"key": "a", "value": "v"}\n{"key": "b", "value": "new", "ttl": 900}'})
+        prune = ["import", self.root / "f", "--prefix=app/", "--prune", "-y"]
+        self.lines(*prune, "--skip-leased")
+        self.assertEqual(self.pairs(), {"app/a": "v", "app/b": "v"})
+        self.assertIn("@ lease none -> new", self.run_ctl(*prune, "--diff", status=9).stdout)
+        self.lines(*prune)
+        self.assertNotEqual(self.stored()[b"app/b"][1], 0)
+        self.lines(*prune, "--diff")
+
+    def through(self, hook):
+        relay = HookedRelay(self.server, hook)
+        return run_ctl("--endpoints=" + relay.url, "--command-timeout=60s", *self.prune, "-y",
+                       status=1, timeout=WAIT_SECONDS)
+
+    def test_a_source_that_changes_while_it_is_read_is_refused(self):
+        before = self.drift()
+        self.assertIn("has changed", self.through(lambda: self.write({"a": "x"})).stderr)
+        self.assertEqual(self.revision(), before)
+
+    def test_a_compaction_during_the_comparison_deletes_nothing(self):
+        self.drift()
+        self.put_all([f"app/many/{n}" for n in range(100)])
+        pairs = self.pairs()
+        error = self.through(lambda: self.compact(self.put("other"))).stderr
+        self.assertIn("has been compacted", error)
+        self.assertEqual(self.pairs(), pairs | {"other": "v"})
+
+    def test_after_a_lost_response_a_second_run_finishes(self):
+        self.write(many := {f"many/{n}": "v" for n in range(200)})
+        before = self.drift()
+
+        def cut():
+            if self.revision() > before:
+                raise ConnectionAbortedError
+
+        done = self.through(cut)
+        self.assertIn("At least 0 of 204 changes were made", done.stderr)
+        self.assertIn(f"Revision {before} has the state before", done.stdout)
+        self.assertIn("app/a", self.pairs())
+        self.lines(*self.prune, "-y")
+        self.assertEqual(self.pairs(), FLAT | {"app/" + name: "v" for name in many})
+
+    def test_a_change_of_leader_between_the_plan_and_the_writes(self):
+        self.write(FILES)
+        members = form([ClusterMember(self.options.server or ETCD, self.directory, name)
+                        for name in "abc"])
+        with kept_in_sight(members):
+            start_all(members)
+            leader = leader_of(members)
+            for key in ("app/motd", "app/z"):
+                leader.put(key, "old")
+            others = [member for member in members if member is not leader]
+            words = [endpoints(*others), "--command-timeout=60s", *map(str, self.prune)]
+            terminal = Terminal([CTL, *words], self.environment)
+            terminal.await_text("[y/N]")
+            leader.kill()
+            wait_for("another member leads", lambda: leader_of(others))
+            status, screen = terminal.finish("y\n")
+            self.assertEqual(status, 0, screen)
+            self.assertIn("3 created, 1 changed, 0 unchanged, 1 deleted", screen)
+            run_ctl(*words, "--diff", status=0)
+
+
+class Users(FilesCase):
+    server_flags = ["--bcrypt-cost=4"]
+
+    def user(self, name, *grants):
+        """Call before limited_user(). A grant is a kind and a prefix."""
+        self.run_ctl("role", "add", name)
+        for kind, prefix in grants:
+            self.run_ctl("role", "grant-permission", name, kind, prefix, "--prefix")
+        self.run_ctl("user", "add", name + ":pw")
+        self.run_ctl("user", "grant-role", name, name)
+        return [f"--user={name}:pw", "--dial-timeout=60s"]
+
+    def test_each_user_needs_only_its_own_rights(self):
+        self.put("staging/motd")
+        self.drift()
+        reader = self.user("reader", ("read", "app/"), ("read", "staging/"))
+        partial = self.user("partial", ("readwrite", "app/db/"), ("readwrite", "app/motd"))
+        most = [("read", "app/"), ("write", "app/a"), ("write", "app/db/")]
+        almost = self.user("almost", *most)
+        enough = self.user("enough", *most, ("write", "app/z"))
+        owner = [self.limited_user(readwrite="app/"), "--dial-timeout=60s"]
+        copy = ["cp", "--prefix", "staging/", "app/", "--overwrite", "--prune"]
+        drift = self.run_ctl(*self.prune, "--diff", *reader, status=9).stdout
+        self.assertIn("deleted app/z", self.run_ctl(*copy, "--diff", *reader, status=9).stdout)
+        self.assertIn("+ 5432", self.run_ctl(*self.load, "--diff", *partial, status=9).stdout)
+        for user, key in ((reader, "app/db/hosts/1"), (almost, "app/z")):
+            self.assertIn(f"cannot write {key}: permission denied. Nothing was changed",
+                          self.refusal(*self.prune, "-y", *user))
+        self.assertIn('cannot read all keys below "app/"',
+                      self.refusal(*self.prune, "-y", *partial))
+        self.assertIn("permission denied", self.refusal(*copy, "-y", *owner))
+        self.assertEqual(self.run_ctl(*self.prune, "--diff", *owner, status=9).stdout, drift)
+        self.assertEqual(self.json(*self.prune, "-y", *enough)["deleted"], 2)
+        self.run_ctl("put", "app/extra", "v", *owner)
+        self.assertEqual(self.json(*self.prune, "-y", *owner)["deleted"], 1)
+        self.lines(*self.prune, "--diff", *reader)
+
+
+class Copies(FilesCase):
+    def test_a_promotion(self):
+        self.put_all(["staging/same", "staging/new", "staging/changed", "prod/same", "prod/old"])
+        self.put("prod/lock", "held", self.grant())
+        before = self.put("prod/changed", "old")
+        copy = ["cp", "--prefix", "staging/", "prod/", "--prune"]
+        review = self.run_ctl(*copy, "--overwrite", "--diff", status=9)
+        self.assertEqual(review.stdout.splitlines(), [
+            "changed prod/changed", "- old", "+ v", "created prod/new", "+ v", "deleted prod/old",
+            "- v"])
+        self.assertIn("--overwrite", self.unchanged_by(*copy, "-y"))
+        self.assertIn("Warning", self.unchanged_by(*copy, "--diff", status=9))
+        self.assertIn("Add --yes", self.unchanged_by(*copy, "--overwrite", status=128))
+        self.assertEqual(self.json(*copy, "--overwrite", "-y")["undo_revision"], before)
+        self.assertEqual(self.revision(), before + 1)
+        self.assertEqual(self.pairs(), {"prod/lock": "held"} | {
+            folder + name: "v" for folder in ("staging/", "prod/")
+            for name in ("same", "new", "changed")})
+        self.assertEqual(self.lines(*copy, "--diff"), [])
+
+    def test_diff_without_a_prune(self):
+        self.put_all(["a/1", "a/3", "b/0", "b/1", "b/2"])
+        self.assertEqual(self.run_ctl("cp", "--prefix", "a/", "b/", "--diff", status=9).stdout,
+                         "created b/3\n+ v\n")
+        self.assertEqual(self.lines("cp", "a/1", "b/1", "--diff"), [])
+        self.unchanged_by("cp", "a/1", "b/", "--diff", status=9)
+
+    def test_wrong_prefixes_are_refused(self):
+        self.put_all(["a/k", "a/b/k", "b/other"])
+        for names, status, expected in ((["a/b/", "a/"], 128, "overlap"),
+                                        (["a/", "a/b/"], 128, "overlap"),
+                                        (["a/", "b"], 128, "ends with /"),
+                                        (["a", "b/"], 128, "ends with /"),
+                                        (["none/", "b/"], 1, "no key begins"),
+                                        (["a/", "b/"], 1, "delete all present keys")):
+            self.assertIn(expected, self.unchanged_by("cp", "--prefix", *names, "--overwrite",
+                                                      "--prune", "-y", status=status))
+        self.assertIn("needs --prefix", self.unchanged_by("cp", "a/", "b/", "--prune", status=128))
+
+
+if __name__ == "__main__":
+    main()

@@ -6,6 +6,7 @@
 #include "ctl/browse/commands.h"
 #include "ctl/browse/diff_printer.h"
 #include "ctl/browse/plan.h"
+#include "ctl/browse/read/changed_keys.h"
 #include "ctl/v3/output/decoding.h"
 
 namespace quorate::ctl::browse {
@@ -89,29 +90,29 @@ class Diff final : public BrowseCommand {
     if (!to) return to.error();
     View old_view{run.source(), *from};
     View new_view{newer, *to};
-    Cursor before{old_view, scope};
-    Cursor after{new_view, scope};
     DiffPrinter printer{run.context.out(), run.style,
                         is_keys_only_ ? Values::hidden : Values::shown, *decoder_};
     Totals totals;
     ProgressLine progress{run.context.err()};
-    const auto keys = compare(before, after, progress, [&](const Difference& difference) {
+    const auto print = [&](const Difference& difference) {
       progress.clear();
       printer.print(difference);
       totals.add(difference);
       return Status{};
-    });
+    };
+    const auto has_key =
+        compare_scope(old_view, new_view, scope, run.sources.server.get(), progress, print);
     progress.clear();
-    if (!keys) return keys.error();
+    if (!has_key) return has_key.error();
     printer.end(json::Object{}
                     .add_unless_empty("from_revision", *from)
                     .add_unless_empty("to_revision", *to));
     run.hint(fmt::format("From revision {} to {}: {} created, {} changed, {} deleted.", *from, *to,
                          totals.created, totals.changed, totals.deleted));
-    if (*keys == 0 && !scope.prefix.empty()) {
+    if (!*has_key && !scope.prefix.empty()) {
       run.context.err() << "Warning: " << no_match_text(newer, scope, *from, *to) << '\n';
       if (has_backup()) run.sources.backup->hint_at_v2();
-    } else if (*keys == 0 && has_backup()) {
+    } else if (!*has_key && has_backup()) {
       run.sources.backup->report_empty();
     }
     return {};

@@ -13,6 +13,7 @@ ctl_browse_lib = static_library(
   'list_commands.cc',
   'log_command.cc',
   'plan.cc',
+  'read/changed_keys.cc',
   'read/comparison.cc',
   'read/cursor.cc',
   'read/history.cc',

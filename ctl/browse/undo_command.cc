@@ -12,8 +12,7 @@
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
 #include "ctl/browse/plan.h"
-#include "ctl/browse/read/comparison.h"
-#include "ctl/browse/read/cursor.h"
+#include "ctl/browse/read/changed_keys.h"
 #include "ctl/browse/read/past_watch.h"
 #include "ctl/browse/undo_line.h"
 #include "ctl/shell/text/pattern.h"
@@ -62,19 +61,18 @@ class Undoing {
     }
     View then{run_.source(), options_.revision};
     View now{run_.store(), newest_};
-    Cursor before{then, scope};
-    Cursor after{now, scope};
     const bool is_prefix = scope.range_end.empty() && !options_.pattern;
-    const auto keys = compare(before, after, progress_, [&](const Difference& each) {
+    const auto visit = [&](const Difference& each) {
       if (!selects(each.key())) return Status{};
       if (is_prefix && neighbour_.empty() && is_neighbour(scope.prefix, each.key())) {
         neighbour_ = each.key();
       }
       return plan_step(each);
-    });
+    };
+    const auto has_key = compare_scope(then, now, scope, &run_.store(), progress_, visit);
     progress_.clear();
-    if (!keys) return Error{keys.error().code, keys.error().message + kNothingChanged};
-    if (*keys == 0 && !scope.prefix.empty()) {
+    if (!has_key) return Error{has_key.error().code, has_key.error().message + kNothingChanged};
+    if (!*has_key && !scope.prefix.empty()) {
       note_included_change(scope);
       return Error{Code::not_found, no_match_text(run_.store(), scope, options_.revision, newest_) +
                                         kNothingChanged};

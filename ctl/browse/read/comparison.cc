@@ -17,7 +17,7 @@ bool had_keys(Source& source, const std::string& prefix, std::int64_t revision) 
 }  // namespace
 
 Result<std::int64_t> compare(Entries& before, Entries& after, ProgressLine& progress,
-                             FunctionRef<Status(const Difference&)> visit) {
+                             FunctionRef<Status(const Difference&)> visit, Compared compared) {
   static constexpr std::int64_t kKeysPerProgress = 1000;
   for (std::int64_t keys = 1;; ++keys) {
     const auto left = before.peek();
@@ -31,7 +31,9 @@ Result<std::int64_t> compare(Entries& before, Entries& after, ProgressLine& prog
       if (order < 0) pair.after = nullptr;
       if (order > 0) pair.before = nullptr;
     }
-    if (!pair.is_equal()) {
+    const bool is_same = pair.is_equal() && (compared == Compared::values_and_leases ||
+                                             pair.before->mod_revision == pair.after->mod_revision);
+    if (!is_same) {
       if (Status visited = visit(pair); !visited) return visited.error();
     }
     if (pair.before != nullptr) before.pop();

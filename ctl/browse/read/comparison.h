@@ -25,11 +25,14 @@ struct Difference {
   }
 };
 
+enum class Compared : bool { values_and_leases, revisions };
+
 // Visits the differences in the order of the keys. `progress` counts the keys; a visit that prints
 // must clear it. Returns the number of keys, the equal ones too.
-// Requires: both sides have their values.
+// Requires: both sides have what is compared.
 Result<std::int64_t> compare(Entries& before, Entries& after, ProgressLine& progress,
-                             FunctionRef<Status(const Difference&)> visit);
+                             FunctionRef<Status(const Difference&)> visit,
+                             Compared compared = Compared::values_and_leases);
 
 // Says that the scope has no key at either revision, and names a likely mistake.
 [[nodiscard]] std::string no_match_text(Source& source, const Scope& scope, std::int64_t from,

@@ -55,7 +55,8 @@ Cursor::Cursor(View& view, std::string prefix, Content content, Folding folding)
       limit_{kFirstLimit},
       window_bytes_{prefix_.size()} {}
 
-Cursor::Cursor(View& view, const Scope& scope) : Cursor{view, scope.prefix, Content::values} {
+Cursor::Cursor(View& view, const Scope& scope, Content content)
+    : Cursor{view, scope.prefix, content} {
   is_exact_ = scope.is_exact;
   if (scope.range_end.empty()) return;
   end_ = scope.range_end;
@@ -97,7 +98,8 @@ void Cursor::adapt_limit() {
 Status Cursor::fetch() {
   adapt_limit();
   fetched_ = used_ = 0;
-  const auto is_listed = content_ == Content::values ? Result<bool>{false} : fetch_by_list();
+  const bool may_list = content_ == Content::names || content_ == Content::details;
+  const auto is_listed = may_list ? fetch_by_list() : Result<bool>{false};
   if (is_listed && *is_listed) return {};
   Status fetched = is_listed ? fetch_by_range() : Status{is_listed.error()};
   if (fetched || !client::is_too_large(fetched.error()) || limit_ == 1) return fetched;
@@ -140,7 +142,7 @@ Status Cursor::fetch_by_range() {
   if (!is_exact_) request.set_range_end(end);
   request.set_limit(limit_);
   request.set_revision(view_.revision);
-  request.set_keys_only(content_ == Content::names);
+  request.set_keys_only(content_ == Content::names || content_ == Content::revisions);
   auto response = view_.source.range(request);
   if (!response) return response.error();
   if (view_.revision == 0) view_.revision = response->header().revision();

@@ -21,8 +21,9 @@ struct View {
 };
 
 // What the entries hold besides their keys. Reading values needs the permission for the whole
-// prefix. Otherwise List leaves out the keys that the user may not read.
-enum class Content : std::uint8_t { names, details, values };
+// prefix. Otherwise List leaves out the keys that the user may not read. `revisions` are
+// names with their mod_revision, and need the same permission as values.
+enum class Content : std::uint8_t { names, details, values, revisions };
 
 // Whether the server may return a folder below the prefix in place of its keys. etcd never does.
 enum class Folding : bool { no, allowed };
@@ -31,8 +32,8 @@ class Cursor final : public Entries {
  public:
   // `view` must outlive the cursor.
   Cursor(View& view, std::string prefix, Content content, Folding folding = Folding::no);
-  // Reads the values.
-  Cursor(View& view, const Scope& scope);
+  // Requires: `content` is `values` or `revisions`.
+  Cursor(View& view, const Scope& scope, Content content = Content::values);
 
   Result<const Entry*> peek() override;
   void pop() override;

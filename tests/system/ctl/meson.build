@@ -19,7 +19,8 @@ foreach name : [
 endforeach
 
 foreach name : [
-  'copy', 'decode', 'edit', 'list', 'objects', 'past', 'pattern', 'prune', 'undo_note', 'when',
+  'copy', 'costs', 'decode', 'edit', 'list', 'objects', 'past', 'pattern', 'prune', 'undo_note',
+  'when',
 ]
   foreach suffix, server : {'' : ['--server', quorate], '_etcd' : []}
     test(

@@ -1,0 +1,75 @@
+"""The bytes, transactions and round trips of a command follow its work, not the store's size."""
+
+import json
+
+from browse_case import WAIT_SECONDS, BrowseCase
+from support.cases.shared_server import main
+from support.ctl import run_ctl
+from support.relay import Relay
+
+VALUE = "v" * 500
+
+
+class CountingRelay(Relay):
+    """Counts the bytes of the responses."""
+
+    bytes = 0
+
+    def chunks_of(self, source):
+        for chunk in super().chunks_of(source):
+            if not self.is_client(source):
+                self.bytes += len(chunk)
+            yield chunk
+
+
+class Costs(BrowseCase):
+    def through(self, relay, *words):
+        return run_ctl("--endpoints=" + relay.url, "--command-timeout=60s", *words, status=0,
+                       env=self.environment, timeout=WAIT_SECONDS).stdout
+
+    def received(self, *words):
+        """Returns the command's JSON, and the bytes that it has received."""
+        relay = CountingRelay(self.server.client_port)
+        return json.loads(self.through(relay, *words, "-w=json")), relay.bytes
+
+    def test_diff_and_undo_fetch_only_the_changed_values(self):
+        keys = [f"a/{n // 100:03}/{n}" for n in range(10_000)]
+        before = self.put_all(keys, VALUE)
+        # etcd lists the names at both revisions. The values have 10 MB.
+        bytes_max = 50_000 if self.options.server else 800_000
+        for change in (lambda: self.put(keys[5], "new"), lambda: self.delete(keys[7777]),
+                       lambda: self.put("a/new")):
+            change()
+            found, size = self.received("diff", "a/", f"--from-revision={before}")
+            self.assertEqual(len(found["changes"]), 1)
+            self.assertLess(size, bytes_max)
+            found, size = self.received("undo", "a/", f"--to-revision={before}", "--yes")
+            self.assertEqual(found["done"], 1)
+            self.assertLess(size, bytes_max)
+            before = self.revision()
+
+    def test_the_search_for_changes_misses_none(self):
+        def any_key():
+            return b"k" + bytes(self.random.choices(b"\0\1/a\xfe\xff", k=self.random.randrange(9)))
+
+        keys = sorted({any_key() for _ in range(5000)})
+        revisions = [self.put_all(keys)]
+        for count in (1, 2, 5, 30, 900):
+            # As many creations as deletions leave the number of keys as it was.
+            for key in self.random.sample(keys, min(count, 30)):
+                self.delete(key)
+            self.put_all({any_key() + b"new" for _ in range(min(count, 30))})
+            revisions.append(self.put_all(self.random.sample(keys, count), self.random.choice("vw")))
+        states = {revision: self.stored(revision) for revision in revisions}
+        for old, new in [*zip(revisions, revisions[1:]), (revisions[3], revisions[0])]:
+            expected = [key for key in sorted(states[old] | states[new])
+                        if states[old].get(key) != states[new].get(key)]
+            for prefix in ("", "k"):
+                shown = self.lines("diff", prefix, f"--from-revision={old}", f"--to-revision={new}",
+                                   "--keys-only", "--hex")
+                self.assertEqual([bytes.fromhex(line.split()[1].replace("\\x", "")) for line in shown],
+                                 expected)
+
+
+if __name__ == "__main__":
+    main()

@@ -15,7 +15,6 @@ namespace {
 // The changes to list. A change whose time is unknown passes the test of the times.
 struct LogQuery {
   Span span;
-  std::int64_t limit = 0;
   std::string user{};       // empty: all
   bool shows_user = false;  // in the table
 };
@@ -57,7 +56,7 @@ class LogListing {
 
   void print(const Change& change, const Origin& origin) {
     if (has_more_ || !matches(origin)) return;
-    if (query_.limit != 0 && printed_ == query_.limit) {
+    if (query_.span.limit != 0 && printed_ == query_.span.limit) {
       has_more_ = true;
       return;
     }
@@ -163,11 +162,11 @@ class LogCommand final : public BrowseCommand {
   Status browse(const Run& run, const std::vector<std::string>& args) override {
     if (Status visible = check_user_is_visible(run); !visible) return visible;
     const Span span{
-        {args.empty() ? "" : args[0], is_exact_}, from_, to_, since_.time(), until_.time()};
+        {args.empty() ? "" : args[0], is_exact_}, from_, to_, since_.time(), until_.time(), limit_};
     // Scripts count the columns.
     const bool shows_user =
         shows_user_ || !user_.empty() || (is_terminal(STDOUT_FILENO) && !has_backup());
-    LogListing listing{run, {span, limit_, user_, shows_user}};
+    LogListing listing{run, {span, user_, shows_user}};
     if (const Status listed = listing.list(); !listed) {
       return has_backup() ? listed.error() : with_advice(listed.error());
     }

@@ -112,6 +112,7 @@ class PastWatch {
     const auto is_disturbed = [&] { return changes_ != before; };
     if (!is_served_by_quorate()) {
       if (await(is_disturbed, soon())) return false;
+      found_.was_slow = true;
       cancel(create(0));
       if (!await_creations() || await(is_disturbed, soon())) return false;
     }
@@ -247,7 +248,9 @@ Result<Coverage> Store::visit_changes(const Span& span, VisitChange visit) {
     if (*bounds) last = std::min(last, (*bounds)->latest);
     coverage.is_compacted = *bounds && (*bounds)->latest < (*bounds)->compacted;
   }
-  for (auto window = kFirstWindow; last >= first && !coverage.is_compacted;) {
+  // One change beyond the limit shows whether there are more.
+  std::int64_t window = span.limit == 0 ? kFirstWindow : std::min(span.limit, kFirstWindow - 1) + 1;
+  while (last >= first && !coverage.is_compacted) {
     auto past = watch_past(*this, span.scope, std::max(first, last - window + 1), last);
     if (!past) return past.error();
     coverage.is_compacted = past->is_compacted;
@@ -257,6 +260,7 @@ Result<Coverage> Store::visit_changes(const Span& span, VisitChange visit) {
     if (!*goes_on) break;
     last -= window;
     window = std::min(window * 4, kWindowMax);
+    if (past->was_slow) window = std::max(window, kFirstWindow);
   }
   return coverage;
 }

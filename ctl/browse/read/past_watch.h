@@ -12,6 +12,7 @@ namespace quorate::ctl::browse {
 struct Past {
   std::vector<Change> changes;  // in the order in which they happened
   bool is_compacted = false;    // the history does not reach back to the first revision
+  bool was_slow = false;        // etcd's watch had to prove by waiting that it had caught up
 };
 
 // The changes from revision `first` to `last`. Against etcd, this is quick only if one of the keys

@@ -54,6 +54,7 @@ struct Span {
   std::int64_t last = 0;   // 0: the newest
   std::optional<std::chrono::sys_seconds> since{};
   std::optional<std::chrono::sys_seconds> until{};
+  std::int64_t limit = 0;  // the caller will probably stop after this many changes; 0: it will not
 };
 
 using TakePage = std::function<Outcome<>(const pb::RangeResponse&)>;

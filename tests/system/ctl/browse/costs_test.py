@@ -70,6 +70,14 @@ class Costs(BrowseCase):
                 self.assertEqual([bytes.fromhex(line.split()[1].replace("\\x", "")) for line in shown],
                                  expected)
 
+    def test_log_begins_with_its_limit(self):
+        self.put_all([f"a/{n}" for n in range(4000)], VALUE)
+        self.put("a/last")
+        found, size = self.received("log", "a/", "--limit=1")
+        self.assertEqual(([each["key"] for each in found["changes"]], found["more"]),
+                         (["a/last"], True))
+        self.assertLess(size, 100_000)
+
 
 if __name__ == "__main__":
     main()

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "common/client/errors.h"
 #include "common/text/go_text.h"
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client/kube_objects.h"
@@ -15,6 +16,8 @@ namespace {
 
 constexpr std::int64_t kPageKeys = 1000;       // copied with one read
 constexpr std::int64_t kProbeTtlSeconds = 60;  // of a lease that is revoked at once
+// Servers allow 1.5 MiB in a request unless they are told otherwise.
+constexpr std::size_t kCopyBytesMax = std::size_t{1} << 20;
 
 // Sets the range of a read or a watch to the keys that are mirrored.
 template <class Request>
@@ -113,17 +116,53 @@ Status Mirror::copy() {
 }
 
 Status Mirror::copy_page(const pb::RangeResponse& page) {
+  pb::TxnRequest puts;
+  std::size_t bytes = 0;
   for (const mvccpb::KeyValue& kv : page.kvs()) {
     auto name = mirrored_name(kv.key());
     if (!name) continue;
-    pb::PutRequest request;
-    request.set_key(std::move(*name));
-    request.set_value(kv.value());
-    const auto done = destination_.call(rpc::kPut, request, std::nullopt);
-    if (!done) return done.error();
-    count();
+    const std::size_t size = name->size() + kv.value().size();
+    if (std::cmp_equal(puts.success_size(), plan_.txn_ops_max) || bytes + size > kCopyBytesMax) {
+      if (Status done = write_copies(std::exchange(puts, {})); !done) return done;
+      bytes = 0;
+    }
+    pb::PutRequest& put = *puts.add_success()->mutable_request_put();
+    put.set_key(std::move(*name));
+    put.set_value(kv.value());
+    bytes += size;
+  }
+  return write_copies(std::move(puts));
+}
+
+Status Mirror::write_copies(pb::TxnRequest puts) {
+  const auto parts = separate_objects(destination_, std::move(puts));
+  if (!parts) return parts.error();
+  const auto results = send_each(destination_, *parts, std::nullopt);
+  for (std::size_t part = 0; part < results.size(); ++part) {
+    for (int i = 0; results[part] && i < (*parts)[part].success_size(); ++i) count();
+    if (results[part]) continue;
+    if (Status done = retry_in_halves((*parts)[part], results[part].error()); !done) return done;
   }
   return {};
+}
+
+// The API does not tell the destination's limits. A Put is a few bytes shorter than its
+// transaction, so it can store whatever the source could.
+Status Mirror::retry_in_halves(const pb::TxnRequest& puts, const Error& refusal) {
+  if (!client::is_too_large(refusal) && !is(refusal, client::kTooManyOperations)) return refusal;
+  if (puts.success_size() == 1) {
+    const auto done = destination_.call(rpc::kPut, puts.success(0).request_put(), std::nullopt);
+    if (!done) return done.error();
+    count();
+    return {};
+  }
+  const auto middle = puts.success().begin() + puts.success_size() / 2;
+  pb::TxnRequest first;
+  pb::TxnRequest second;
+  first.mutable_success()->Add(puts.success().begin(), middle);
+  second.mutable_success()->Add(middle, puts.success().end());
+  const Status done = write_copies(std::move(first));
+  return done ? write_copies(std::move(second)) : done;
 }
 
 Status Mirror::follow() {

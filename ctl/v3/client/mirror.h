@@ -41,6 +41,8 @@ class Mirror {
  private:
   Status copy();
   Status copy_page(const pb::RangeResponse& page);
+  Status write_copies(pb::TxnRequest puts);
+  Status retry_in_halves(const pb::TxnRequest& puts, const Error& refusal);
   Status follow();
   Status apply(const pb::WatchResponse& response);
   Status commit(pb::TxnRequest& request);

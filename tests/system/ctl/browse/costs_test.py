@@ -1,11 +1,14 @@
 """The bytes, transactions and round trips of a command follow its work, not the store's size."""
 
 import json
+import subprocess
 
 from browse_case import WAIT_SECONDS, BrowseCase
 from support.cases.shared_server import main
 from support.ctl import run_ctl
+from support.encoding import b64
 from support.relay import Relay
+from support.waiting import wait_for
 
 VALUE = "v" * 500
 
@@ -77,6 +80,25 @@ class Costs(BrowseCase):
         self.assertEqual(([each["key"] for each in found["changes"]], found["more"]),
                          (["a/last"], True))
         self.assertLess(size, 100_000)
+
+    def test_a_mirror_copies_in_transactions(self):
+        objects = [f"/registry/pods/{n}" for n in range(40)]
+        self.put_all([*objects, *(f"a/{n}" for n in range(900))], VALUE)
+        self.put("large", "v" * 19_000)
+        for flags, revisions_max in (([], 50), (["--max-txn-ops=50", "--max-request-bytes=20000"], 90)):
+            destination = self.start_server(flags)
+            with subprocess.Popen(self.command("make-mirror", destination.url),
+                                  stderr=subprocess.DEVNULL) as mirror:
+                try:
+                    wait_for("the last key is copied",
+                             lambda: destination.ask("kv/range", {"key": b64("large")}).get("kvs"))
+                finally:
+                    mirror.terminate()
+            found = destination.ask("kv/range", {"key": b64("\0"), "range_end": b64("\0")})
+            self.assertEqual(len(found["kvs"]), 941)
+            self.assertLess(int(found["header"]["revision"]), revisions_max)
+            revisions = [kv["mod_revision"] for kv in found["kvs"]]
+            self.assertEqual([revisions.count(each) for each in revisions[:40]], [1] * 40)
 
 
 if __name__ == "__main__":

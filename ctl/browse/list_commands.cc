@@ -157,7 +157,7 @@ class ListCommand : public BrowseCommand {
     const Scope scope{has_wildcard(typed) ? Pattern{typed}.prefix() : typed};
     const auto revision = run.source().select(scope, time_, revision_);
     if (!revision) return revision.error();
-    View view{run.source(), *revision};
+    View view{run.source(), *revision, &run.source()};
     EntryPrinter printer{run, content()};
     const auto is_folder = names_folder(view, typed);
     if (!is_folder) return is_folder.error();

@@ -244,16 +244,23 @@ Result<std::string> Plan::first_denied_key(Store& store, const std::string& pref
 Status Plan::grant_leases(pb::TxnRequest& batch, v3::WriteLeases& leases) const {
   const auto now = std::chrono::steady_clock::now();
   const auto age = std::chrono::floor<std::chrono::seconds>(now - ttls_start_.value_or(now));
+  std::vector<pb::PutRequest*> puts;
+  std::set<std::int64_t> ttls;
   for (pb::RequestOp& txn : *batch.mutable_success()) {
     for (pb::RequestOp& step : *txn.mutable_request_txn()->mutable_success()) {
       pb::RequestOp& write = *step.mutable_request_txn()->mutable_success(0);
       if (!write.request_put().ignore_lease() || write.request_put().lease() == 0) continue;
-      pb::PutRequest& put = *write.mutable_request_put();
-      const auto lease = leases.lease_for(std::max<std::int64_t>(put.lease() - age.count(), 1));
-      if (!lease) return Error{lease.error().code, v3::error_text(lease.error())};
-      put.set_lease(*lease);
-      put.set_ignore_lease(false);
+      pb::PutRequest& put = *puts.emplace_back(write.mutable_request_put());
+      put.set_lease(std::max<std::int64_t>(put.lease() - age.count(), 1));
+      ttls.insert(put.lease());
     }
+  }
+  if (const Status granted = leases.grant(ttls); !granted) {
+    return Error{granted.error().code, v3::error_text(granted.error())};
+  }
+  for (pb::PutRequest* put : puts) {
+    put->set_lease(*leases.lease_for(put->lease()));
+    put->set_ignore_lease(false);
   }
   return {};
 }

@@ -59,7 +59,7 @@ class Undoing {
       words_ << fmt::format("At {} the store had revision {}.\n", local_time(*options_.time),
                             options_.revision);
     }
-    View then{run_.source(), options_.revision};
+    View then{run_.source(), options_.revision, &run_.store()};
     View now{run_.store(), newest_};
     const bool is_prefix = scope.range_end.empty() && !options_.pattern;
     const auto visit = [&](const Difference& each) {

@@ -105,6 +105,7 @@ Outcome<ExportCounts> Exporter::run(const std::function<bool()>& is_stopped) {
 
 Outcome<> Exporter::take(const pb::RangeResponse& page) {
   if (keys_read_ == 0) keys_in_range_ = static_cast<std::uint64_t>(page.count());
+  for (const mvccpb::KeyValue& kv : page.kvs()) source_.expect_lease(kv.lease());
   std::string text;
   for (const mvccpb::KeyValue& kv : page.kvs()) {
     if (shows_progress_) progress_.show(keys_read_, keys_in_range_);

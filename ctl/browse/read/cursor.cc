@@ -25,6 +25,10 @@ std::size_t shared_bytes(const std::string& a, const std::string& b) {
   return static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin());
 }
 
+void announce_lease(const Entry& entry, const View& view) {
+  if (view.lease_source != nullptr) view.lease_source->expect_lease(entry.lease);
+}
+
 Error explained(Error error, const View& view) {
   if (is(error, client::kCompacted)) {
     error.message = fmt::format("revision {} has been compacted. Run the command for a newer one",
@@ -66,6 +70,7 @@ Cursor::Cursor(View& view, const Scope& scope, Content content)
 Result<const Entry*> Cursor::peek() {
   while (page_.empty() && has_more_) {
     if (const Status fetched = fetch(); !fetched) return explained(fetched.error(), view_);
+    for (const Entry& entry : page_) announce_lease(entry, view_);
   }
   return page_.empty() ? nullptr : &std::as_const(page_).front();
 }
@@ -197,6 +202,7 @@ Result<std::vector<std::optional<Entry>>> Lookup::read_some(std::span<const std:
   for (pb::ResponseOp& each : *found->mutable_responses()) {
     auto& kvs = *each.mutable_response_range()->mutable_kvs();
     entries.push_back(kvs.empty() ? std::nullopt : std::optional{entry_of(std::move(kvs[0]))});
+    if (const auto& entry = entries.back()) announce_lease(*entry, view_);
   }
   return entries;
 }

@@ -18,6 +18,7 @@ namespace quorate::ctl::browse {
 struct View {
   Source& source;
   std::int64_t revision = 0;
+  Source* lease_source = nullptr;  // will be asked about the leases of the keys that are read
 };
 
 // What the entries hold besides their keys. Reading values needs the permission for the whole

@@ -95,6 +95,9 @@ class Source {
   virtual Result<std::int64_t> mod_time(const std::string& key, std::int64_t mod_revision) = 0;
   // The seconds that a lease has left; negative if it is gone.
   virtual Result<std::int64_t> seconds_left(std::int64_t lease) = 0;
+  // Announces a lease for seconds_left(), in the order of the calls that may follow. A server is
+  // then asked about many leases in one round trip.
+  virtual void expect_lease(std::int64_t /*lease*/) {}
   // Warns if list() omits keys that the user may not read.
   virtual void warn_of_hidden_keys(const std::string& prefix, std::ostream& err) = 0;
 

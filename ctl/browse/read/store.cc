@@ -1,8 +1,12 @@
 #include "ctl/browse/read/store.h"
 
+#include <algorithm>
+#include <set>
+
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "ctl/v3/client/pipeline.h"
 #include "ctl/v3/client/range_reader.h"
 #include "ctl/v3/client/readable_range.h"
 #include "proto/inspect.pb.h"
@@ -11,6 +15,7 @@ namespace quorate::ctl::browse {
 namespace {
 
 constexpr std::size_t kRememberedLeasesMax = 65536;
+constexpr std::size_t kLeasesAheadMax = 127;
 
 }  // namespace
 
@@ -105,17 +110,40 @@ Result<std::string> Store::only_visible_user() {
   return response ? response->only_user() : std::string{};
 }
 
+void Store::expect_lease(std::int64_t lease) {
+  if (lease == 0) return;
+  if (expected_leases_.size() == kRememberedLeasesMax) expected_leases_.pop_front();
+  expected_leases_.push_back(lease);
+}
+
+// Reads further ahead as long as the caller uses the results: `undo` skips the unchanged keys.
 Result<std::int64_t> Store::seconds_left(std::int64_t lease) {
+  ++lease_questions_;
   if (const auto known = seconds_left_.find(lease); known != seconds_left_.end()) {
     return known->second;
   }
-  pb::LeaseTimeToLiveRequest request;
-  request.set_id(lease);
-  const auto response = call(rpc::kLeaseTimeToLive, request);
-  if (!response) return response.error();
-  if (seconds_left_.size() == kRememberedLeasesMax) seconds_left_.clear();
-  // While a leader changes, etcd reports more time than it has granted.
-  return seconds_left_[lease] = std::min(response->ttl(), response->grantedttl());
+  if (seconds_left_.size() >= kRememberedLeasesMax) seconds_left_.clear();
+  const std::size_t ahead_max = std::min(4 * std::exchange(lease_questions_, 0), kLeasesAheadMax);
+  std::set<std::int64_t> ahead;
+  if (const auto at = std::ranges::find(expected_leases_, lease); at != expected_leases_.end()) {
+    expected_leases_.erase(expected_leases_.begin(), at);
+    for (const std::int64_t next : expected_leases_) {
+      if (next != lease && !seconds_left_.contains(next)) ahead.insert(next);
+      if (ahead.size() == ahead_max) break;
+    }
+  }
+  std::vector<pb::LeaseTimeToLiveRequest> requests;
+  for (const std::int64_t each : ahead) requests.emplace_back().set_id(each);
+  requests.emplace_back().set_id(lease);
+  const auto responses = v3::call_together(client_, rpc::kLeaseTimeToLive,
+                                           std::span{std::as_const(requests)}, timeout_);
+  for (std::size_t i = 0; i < responses.size(); ++i) {
+    if (!responses[i]) continue;
+    // While a leader changes, etcd reports more time than it has granted.
+    seconds_left_[requests[i].id()] = std::min(responses[i]->ttl(), responses[i]->grantedttl());
+  }
+  if (responses.back()) return seconds_left_[lease];
+  return Error{responses.back().error().code, v3::error_text(responses.back().error())};
 }
 
 }  // namespace quorate::ctl::browse

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -37,6 +38,7 @@ class Store final : public Source {
   Result<std::int64_t> mod_time(const std::string& key, std::int64_t mod_revision) override;
   // Recent results are remembered.
   Result<std::int64_t> seconds_left(std::int64_t lease) override;
+  void expect_lease(std::int64_t lease) override;
   void warn_of_hidden_keys(const std::string& prefix, std::ostream& err) override;
   Result<Coverage> visit_changes(const Span& span, VisitChange visit) override;  // past_watch.cc
   Result<Coverage> visit_history(const std::string& key, std::int64_t limit,
@@ -84,6 +86,8 @@ class Store final : public Source {
   const std::chrono::nanoseconds timeout_;
   bool may_inspect_ = true;
   std::map<std::int64_t, std::int64_t> seconds_left_;  // by lease
+  std::deque<std::int64_t> expected_leases_;
+  std::size_t lease_questions_ = 0;  // calls of seconds_left() since the server was last asked
 };
 
 }  // namespace quorate::ctl::browse

@@ -1,38 +1,17 @@
 #include "ctl/v3/client/kube_objects.h"
 
 #include <algorithm>
-#include <memory>
 #include <ostream>
 
 #include "common/kube/decode.h"
 #include "ctl/shell/io/hint.h"
+#include "ctl/v3/client/pipeline.h"
 #include "ctl/v3/client/write_leases.h"
 
 namespace quorate::ctl::v3 {
 namespace {
 
 using TxnResults = std::vector<Result<pb::TxnResponse>>;
-
-// The last request is a blocking call, so that the client reports unreachable endpoints as usual.
-TxnResults send_together(Client& client, std::span<const pb::TxnRequest> requests,
-                         std::optional<std::chrono::nanoseconds> timeout) {
-  Deadline deadline;
-  if (timeout) deadline = std::chrono::steady_clock::now() + *timeout;
-  // A call keeps this result if a signal interrupts the wait.
-  TxnResults results(requests.size(), Error{Code::cancelled, "context canceled"});
-  std::vector<std::unique_ptr<client::Pending>> calls;
-  std::size_t finished = 0;
-  for (std::size_t i = 0; i + 1 < requests.size(); ++i) {
-    calls.push_back(client.core().start(rpc::kTxn, requests[i], {.deadline = deadline},
-                                        [&, i](Result<pb::TxnResponse> response) {
-                                          results[i] = std::move(response);
-                                          ++finished;
-                                        }));
-  }
-  results.back() = client.call(rpc::kTxn, requests.back(), deadline);
-  client.loop().run_until([&] { return finished == calls.size() || client.is_interrupted(); });
-  return results;
-}
 
 }  // namespace
 
@@ -87,7 +66,7 @@ TxnResults send_each(Client& client, std::span<const pb::TxnRequest> requests,
   for (bool goes_on = true; goes_on && !requests.empty();) {
     const auto group = requests.first(std::min(requests.size(), kTransactionsInFlightMax));
     requests = requests.subspan(group.size());
-    for (auto& result : send_together(client, group, timeout)) {
+    for (auto& result : call_together(client, rpc::kTxn, group, timeout)) {
       if (!result && is_outcome_unknown(result.error())) goes_on = false;
       results.push_back(std::move(result));
     }

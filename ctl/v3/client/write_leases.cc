@@ -3,6 +3,7 @@
 #include "common/text/go_text.h"
 #include "ctl/shell/text/go_number.h"
 #include "ctl/shell/text/typed_seconds.h"
+#include "ctl/v3/client/pipeline.h"
 
 namespace quorate::ctl::v3 {
 
@@ -21,14 +22,27 @@ bool is_outcome_unknown(const Error& error) {
 }
 
 Result<std::int64_t> WriteLeases::lease_for(std::int64_t ttl_seconds) {
-  if (const auto known = ids_.find(ttl_seconds); known != ids_.end()) return known->second;
-  pb::LeaseGrantRequest request;
-  request.set_ttl(ttl_seconds);
-  const auto lease =
-      client_.call(rpc::kLeaseGrant, request, std::chrono::steady_clock::now() + timeout_);
-  if (!lease) return lease.error();
-  ids_.emplace(ttl_seconds, lease->id());
-  return lease->id();
+  if (const Status granted = grant({ttl_seconds}); !granted) return granted.error();
+  return ids_.at(ttl_seconds);
+}
+
+Status WriteLeases::grant(const std::set<std::int64_t>& ttls) {
+  std::vector<pb::LeaseGrantRequest> requests;
+  for (const std::int64_t ttl : ttls) {
+    if (!ids_.contains(ttl)) requests.emplace_back().set_ttl(ttl);
+  }
+  if (requests.empty()) return {};
+  const auto leases =
+      call_together(client_, rpc::kLeaseGrant, std::span{std::as_const(requests)}, timeout_);
+  Status done;
+  for (std::size_t i = 0; i < leases.size(); ++i) {
+    if (leases[i]) {
+      ids_.emplace(requests[i].ttl(), leases[i]->id());
+    } else {
+      done = leases[i].error();
+    }
+  }
+  return done;
 }
 
 void WriteLeases::revoke() {

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 
 #include "ctl/v3/client/client.h"
@@ -25,6 +26,8 @@ class WriteLeases {
 
   // Grants one lease for each different time to live.
   Result<std::int64_t> lease_for(std::int64_t ttl_seconds);
+  // Grants the leases for later calls of lease_for() in one round trip.
+  Status grant(const std::set<std::int64_t>& ttls);
   // Call only if the write has certainly failed: revoking a lease deletes its keys. A lease that
   // cannot be revoked expires by itself.
   void revoke();

@@ -1,6 +1,8 @@
 """The bytes, transactions and round trips of a command follow its work, not the store's size."""
 
 import json
+import os
+import select
 import subprocess
 
 from browse_case import WAIT_SECONDS, BrowseCase
@@ -22,6 +24,21 @@ class CountingRelay(Relay):
         for chunk in super().chunks_of(source):
             if not self.is_client(source):
                 self.bytes += len(chunk)
+            yield chunk
+
+
+class TurnRelay(Relay):
+    """Counts round trips. It holds each response back while more arrive, as a slow network would.
+    A busy machine can split a round trip, but cannot join two."""
+
+    turns = 0
+
+    def chunks_of(self, source):
+        for chunk in super().chunks_of(source):
+            if not self.is_client(source):
+                while select.select([source], [], [], 0.02)[0] and (more := source.recv(65536)):
+                    chunk += more
+                self.turns += 1
             yield chunk
 
 
@@ -99,6 +116,30 @@ class Costs(BrowseCase):
             self.assertLess(int(found["header"]["revision"]), revisions_max)
             revisions = [kv["mod_revision"] for kv in found["kvs"]]
             self.assertEqual([revisions.count(each) for each in revisions[:40]], [1] * 40)
+
+    def test_lease_calls_are_pipelined(self):
+        count = 500
+        file = os.path.join(self.scratch, "keys.json")
+        with open(file, "w") as out:
+            json.dump([{"key": f"a/{n:03}", "value": "v", "ttl": 5000 * (n + 1)}
+                       for n in range(count)], out)
+
+        def check(*words):
+            relay = TurnRelay(self.server.client_port)
+            output = self.through(relay, *words)
+            self.assertLess(relay.turns, count / 2, words)
+            return output
+
+        def check_ttls(records):
+            self.assertEqual([(each["ttl"] - 1) // 5000 for each in records], list(range(count)))
+
+        check("import", file)
+        check_ttls(map(json.loads, check("export", "a/").splitlines()))
+        check_ttls(json.loads(check("ls", "-l", "a/", "-w=json"))["entries"])
+        full = self.revision()
+        self.clear()
+        check("undo", "a/", f"--to-revision={full}", "--yes")
+        self.assertEqual(self.stored(), self.stored(full))
 
 
 if __name__ == "__main__":

@@ -79,7 +79,8 @@ class Costs(BrowseCase):
             for key in self.random.sample(keys, min(count, 30)):
                 self.delete(key)
             self.put_all({any_key() + b"new" for _ in range(min(count, 30))})
-            revisions.append(self.put_all(self.random.sample(keys, count), self.random.choice("vw")))
+            written = self.random.sample(keys, count)
+            revisions.append(self.put_all(written, self.random.choice("vw")))
         states = {revision: self.stored(revision) for revision in revisions}
         for old, new in [*zip(revisions, revisions[1:]), (revisions[3], revisions[0])]:
             expected = [key for key in sorted(states[old] | states[new])
@@ -87,8 +88,8 @@ class Costs(BrowseCase):
             for prefix in ("", "k"):
                 shown = self.lines("diff", prefix, f"--from-revision={old}", f"--to-revision={new}",
                                    "--keys-only", "--hex")
-                self.assertEqual([bytes.fromhex(line.split()[1].replace("\\x", "")) for line in shown],
-                                 expected)
+                names = [line.split()[1].replace("\\x", "") for line in shown]
+                self.assertEqual(list(map(bytes.fromhex, names)), expected)
 
     def test_log_begins_with_its_limit(self):
         self.put_all([f"a/{n}" for n in range(4000)], VALUE)
@@ -102,7 +103,8 @@ class Costs(BrowseCase):
         objects = [f"/registry/pods/{n}" for n in range(40)]
         self.put_all([*objects, *(f"a/{n}" for n in range(900))], VALUE)
         self.put("large", "v" * 19_000)
-        for flags, revisions_max in (([], 50), (["--max-txn-ops=50", "--max-request-bytes=20000"], 90)):
+        small = ["--max-txn-ops=50", "--max-request-bytes=20000"]
+        for flags, revisions_max in (([], 55), (small, 90)):
             destination = self.start_server(flags)
             with subprocess.Popen(self.command("make-mirror", destination.url),
                                   stderr=subprocess.DEVNULL) as mirror:

@@ -129,9 +129,9 @@ std::string unknown_password() {
 }
 
 // Any entry would raise the auth revision, which outdates all JWTs. So an unchanged password needs
-// none, except in two cases. Without authentication, there was no read index, and this member may
-// lag. And etcd 3.4 may have stored another password (docs/security.md), which the entry repairs.
-// That entry has the old hash, so it ends no stream.
+// none, except in two cases. Without authentication, no JWT is in use. And etcd 3.4 may have stored
+// another password (docs/security.md), which the entry repairs. That entry has the old hash, so it
+// ends no stream.
 void propose_password(Services& services, const CallPtr& call,
                       const AuthUserChangePasswordRequest& request) {
   using Response = etcdserverpb::AuthUserChangePasswordResponse;
@@ -154,14 +154,28 @@ void propose_password(Services& services, const CallPtr& call,
 
 // The empty password means that nobody can log in as the user any more, as in etcd 3.5 and later.
 // etcd 3.4 would let everybody log in, so the entry gets a password that nobody knows.
+//
+// No entry gives a password to a user with the option no_password. etcd reports success anyway.
+void set_password(Services& services, const CallPtr& call, AuthUserChangePasswordRequest request) {
+  const auth::User* user = services.replica.access().store().find_user(request.name());
+  if (request.password().empty()) {
+    request.set_password(unknown_password());
+  } else if (user != nullptr && user->has_no_password) {
+    return call->fail({Code::failed_precondition,
+                       "etcdserver: the user was created without a password, and cannot get one; "
+                       "delete the user, and add it again with a password"});
+  }
+  propose_password(services, call, request);
+}
+
+// A lagging member would judge by an earlier state of the user, also without authentication.
 void change_password(Services& services, const CallPtr& call,
                      AuthUserChangePasswordRequest request) {
-  if (request.password().empty()) request.set_password(unknown_password());
-  // A lagging member would compare the password with an earlier one.
-  permit_change(services, call, Action::change_auth,
-                [&services, call, request = std::move(request)] {
-                  propose_password(services, call, request);
-                });
+  services.replica.reads().confirm([&services, call, request = std::move(request)](Status status) {
+    if (!status) return call->fail(status.error());
+    if (!call->is_open() || !permit(services, *call, Action::change_auth)) return;
+    set_password(services, call, request);
+  });
 }
 
 // A client that knows the password of such a user can enable authentication and save a snapshot.

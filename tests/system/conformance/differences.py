@@ -520,6 +520,10 @@ WRONG_RESULTS = [
     Accepted(f"kv_range/KV/Range *limit=*sort_order=NONE, sort_target={target}",
              "messages[0].kvs*", "without an order, etcd applies the limit before it sorts")
     for target in ("VERSION", "CREATE", "MOD", "VALUE")
+] + [
+    Accepted("auth/Auth/UserChangePassword name=np*", "*",
+             "etcd reports success, although a user without a password cannot get one",
+             when_etcd={"grpc-status": "0"}, when_quorate={"grpc-status": "9"}),
 ]
 
 # ---- Texts for people

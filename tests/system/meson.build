@@ -213,6 +213,7 @@ process_tests = {
   'security/access_table' : {},
   'security/certificate_files' : {'args' : with_ctl},
   'security/certificate_rules' : {'args' : with_ctl, 'timeout' : 600},
+  'security/certificate_user' : {'args' : with_ctl},
   'security/gateway_certificate' : {},
   'security/ignored_protection' : {'args' : with_ctl, 'timeout' : 180},
   'security/grants' : {},

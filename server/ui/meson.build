@@ -19,6 +19,7 @@ ui_page = files(
   'page/api/gateway.js',
   'page/api/objects.js',
   'page/api/pace.js',
+  'page/api/past_changes.js',
   'page/api/pulse.js',
   'page/api/put_back.js',
   'page/api/reads.js',

@@ -42,7 +42,8 @@ export function askForLogin() {
     h('img', {src: 'logo.svg', alt: ''}),
     h('h1', {}, 'Log in to Quorate'),
     h('p.muted', {}, before === null ? 'The console shows what your roles allow.' :
-      'Your session has expired. Log in again to continue.'),
+      // The member does not tell the cause to a client without a valid token.
+      'Your session has expired, or your user was changed or deleted. Log in again to continue.'),
     field('User', name), field('Password', password), problem, submit);
   const dialog = h('dialog.login', {'aria-label': 'Log in', closedby: 'none'}, form);
   // Browsers that do not know "closedby" close the dialog with the Escape key.
@@ -63,6 +64,8 @@ export function askForLogin() {
         submit.disabled = false;
         return password.select();
       }
+      // The browser asks before it drops an unsaved edit. The former user can then log in again.
+      submit.disabled = false;
       if (before !== null && currentUser() !== before) return location.reload();
       byId('app').classList.remove('covered');
       dialog.close();

@@ -69,7 +69,7 @@ class Activity(ConsoleCase):
         # The page has closed the watch in the middle of the flood, and has not asked for the rest.
         self.assertIn(self.tab.texts(".feed li a").count("gaps/flood"), range(1, len(flood)))
         self.sees_watchers(1)
-        starts = [json.loads(body)["create_request"]["start_revision"]
+        starts = [json.loads(body.splitlines()[0])["create_request"]["start_revision"]
                   for url, body in self.tab.requests if url.endswith("/watch")]
         self.assertEqual([start for start in starts if start in flood], flood[:1])
 

@@ -38,7 +38,7 @@ export class ListCard {
   }
 
   get matching() {
-    const typed = this.filter.value.toLowerCase();
+    const typed = this.filter.value.trim().toLowerCase();
     return this.names.filter((name) => name.toLowerCase().includes(typed));
   }
 
@@ -66,7 +66,8 @@ export class ListCard {
       return emptyState('user', this.names.length === 0 ? `No ${this.noun}` :
         `None of the ${count(this.names.length)} ${this.noun} has this in its name`);
     }
-    return [h('ul', {}, this.items.map((item) => h('li', {}, this.drawItem(item)))),
+    return [
+      h('ul', {}, this.items.map((item) => h('li', {'data-id': item.name}, this.drawItem(item)))),
       pager(this.first, PAGE_ITEMS, this.matching.length, (first) => this.turnTo(first))];
   }
 

@@ -2,6 +2,7 @@
 import {listRoles, listUsers, readAuthStatus, readRole, readUser} from '../api/accounts.js';
 import {ApiError, currentUser} from '../api/gateway.js';
 import {repeat} from '../api/pace.js';
+import {pulse} from '../api/pulse.js';
 import {printName} from '../data/escapes.js';
 import {h, show} from '../widgets/dom.js';
 import {icon} from '../widgets/icons.js';
@@ -16,7 +17,7 @@ const REFRESH_MS = 2000;
 
 export class AccessView {
   remark = h('div.findings');
-  /** The revision of the users and roles that are shown. */
+  /** Of the users and roles that are shown. A restored store may use a revision again. */
   revision = '';
   isEnabled = true;
   /** False if the user sees only itself and its roles. */
@@ -44,7 +45,8 @@ export class AccessView {
   }
 
   async read() {
-    const {isEnabled, revision} = await readAuthStatus(this.options);
+    const {isEnabled, revision: ofStore} = await readAuthStatus(this.options);
+    const revision = `${pulse.restarts} ${ofStore}`;
     if (revision === this.revision && isEnabled === this.isEnabled) return;
     const [users, roles] = await this.readNames();
     this.isEnabled = isEnabled;
@@ -87,7 +89,7 @@ export class AccessView {
         this.tool('lock', `Change the password of ${shown}`, () => dialogs.setPassword(name)),
         this.tool('delete', `Delete the user ${shown}`, () => dialogs.deleteUser(name))),
       h('div.grants.chips', {}, roles.length === 0 && h('span.muted', {}, 'No role'),
-        roles.map((role) => h('span.chip', {}, nameText(role),
+        roles.map((role) => h('span.chip', {'data-id': role}, nameText(role),
           this.tool('close', `Revoke ${printName(role)} from ${shown}`,
             () => dialogs.revokeRole(name, role))))),
     ];
@@ -105,7 +107,8 @@ export class AccessView {
         name === 'root' ? h('div.permission', {}, badge('Everything', 'bad'),
           h('span.grow', {}, 'All keys, users and members')) :
           permissions.length === 0 && h('span.muted', {}, 'No permission'),
-        permissions.map((permission) => h('div.permission', {}, permissionText(permission),
+        permissions.map((permission) => h('div.permission',
+          {'data-id': JSON.stringify(permission)}, permissionText(permission),
           this.tool('close', 'Revoke this permission',
             () => dialogs.revokePermission(name, permission))))),
     ];

@@ -1,6 +1,7 @@
 // The live feed of changes.
 import {Feed, ITEMS_MAX} from '../api/feed.js';
 import {childOf, sleep} from '../api/pace.js';
+import {pulse} from '../api/pulse.js';
 import {readOrigins} from '../api/times.js';
 import {asText} from '../data/bytes.js';
 import {parseKey, printKey} from '../data/escapes.js';
@@ -8,8 +9,8 @@ import {linkTo} from '../data/route.js';
 import {count, size} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
 import {
-  PLAIN, authorText, badge, emptyState, keyText, liveButton, loading, messageOf, timeText,
-  valueText,
+  PLAIN, authorText, badge, emptyState, keyText, liveButton, loading, messageOf, notice,
+  timeText, valueText,
 } from '../widgets/parts.js';
 
 /** @typedef {import('../data/bytes.js').Bytes} Bytes */
@@ -20,6 +21,7 @@ const TYPING_MS = 300;
 const GAPS = {
   flood: 'Changes were skipped here: they came faster than the console could read them.',
   compaction: 'Changes may be missing here: that history has been compacted.',
+  size: 'Older changes are too large for the console to read. Use “quoratectl log”.',
 };
 
 /** @param {import('../api/feed.js').Change} change */
@@ -34,7 +36,7 @@ function previewOf({beginning, bytes}) {
 /** @param {import('../api/feed.js').Change} change  @param {Origin | undefined} origin */
 function changeRow(change, origin) {
   const {revision, key, isDeletion, version} = change;
-  return h('li', {},
+  return h('li', {'data-id': `${revision} ${key}`},
     h('span.muted', {}, origin && timeText(origin.time)),
     h('span.revision.muted', {title: 'Revision'}, count(revision)),
     isDeletion ? badge('Deleted', 'bad') :
@@ -60,6 +62,8 @@ export class ChangesCard {
   running = null;
   /** @type {Map<number, Origin>} Of the revisions in the feed. */
   origins = new Map();
+  /** Of `origins`. A restored store gives its revisions to other changes. */
+  restarts = 0;
   /** @type {Feed['items']} Those whose times have been asked for. */
   shown = [];
   isDrawDue = false;
@@ -72,7 +76,7 @@ export class ChangesCard {
     signal.addEventListener('abort', () => clearTimeout(timer));
     this.filter.oninput = () => {
       clearTimeout(timer);
-      const link = linkTo({view: 'activity', folder: parseKey(this.filter.value)});
+      const link = linkTo({view: 'activity', folder: parseKey(this.filter.value.trim())});
       timer = setTimeout(() => location.replace(link), TYPING_MS);
     };
   }
@@ -111,6 +115,8 @@ export class ChangesCard {
 
   /** @param {Set<number>} revisions */
   async readOrigins(revisions) {
+    if (this.restarts !== pulse.restarts) this.origins.clear();
+    this.restarts = pulse.restarts;
     this.origins = new Map([...this.origins].filter(([revision]) => revisions.has(revision)));
     // A member that has just caught up learns its unknown times a moment later.
     const missing = [...revisions].filter((revision) => !this.origins.get(revision)?.time);
@@ -120,21 +126,26 @@ export class ChangesCard {
   }
 
   /** @param {Feed} feed */
-  content({ranges, isOpen, error}) {
+  content({ranges, isOpen, isSearching, past, error}) {
     const items = this.shown;
     if (ranges.length === 0) {
       return emptyState('lock', 'No permission', h('p', {}, 'You cannot read any of these keys.'));
     }
+    const compacted = past?.isComplete && past.compactRevision > 0 &&
+      `The history before revision ${count(past.compactRevision)} is compacted.`;
     if (items.length === 0) {
       if (error) return emptyState('bad', 'This could not be read', h('p', {}, messageOf(error)));
-      return !isOpen || this.feed?.items.length ? loading() :
-        emptyState('activity', 'No recent changes', h('p', {}, 'New ones show here at once.'));
+      return !isOpen || isSearching || this.feed?.items.length ? loading() :
+        emptyState('activity', 'No recent changes', h('p', {}, 'New ones show here at once.'),
+          compacted && h('p', {}, compacted));
     }
+    const end = items.length === ITEMS_MAX ? `The newest ${ITEMS_MAX} are kept.` :
+      isSearching ? 'Older changes are not read yet.' : compacted;
     return [
       h('div.rows', {}, columnHeads(), h('ol', {}, items.map((item) =>
-        ('cause' in item ? h('li.gap', {}, GAPS[item.cause]) :
+        ('cause' in item ? h('li.gap', {'data-id': String(item.revision)}, GAPS[item.cause]) :
           changeRow(item, this.origins.get(item.revision)))))),
-      items.length === ITEMS_MAX && h('div.card-foot', {}, `The newest ${ITEMS_MAX} are kept.`),
+      end && h('div.card-foot', {}, end),
     ];
   }
 
@@ -142,6 +153,9 @@ export class ChangesCard {
     if (!this.feed) return;
     const isLive = this.running !== null;
     show(this.live, liveButton(isLive, this.feed.error, () => this.setLive(!isLive)));
-    show(this.body, this.content(this.feed));
+    show(this.body,
+      this.feed.hasGoneBack && notice({level: 'warning', title: 'The store went back',
+        advice: 'It was probably restored from a snapshot. This list shows its present history.'}),
+      this.content(this.feed));
   }
 }

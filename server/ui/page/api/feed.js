@@ -1,10 +1,12 @@
 // The newest changes of the keys below a prefix, from a watch. After a pause or a lost connection,
 // the feed goes on where it was. It leaves changes out only if it must, and then records a gap.
+// It begins anew if the user's rights change, or if the member restarts, perhaps from a snapshot.
 import {fromBase64} from '../data/bytes.js';
 import {keyRange, prefixRange, rangeFields, within} from '../data/ranges.js';
 import {list, number} from './cluster.js';
 import {stream} from './gateway.js';
 import {childOf, sleep, whenVisible} from './pace.js';
+import {PastChanges} from './past_changes.js';
 import {pulse} from './pulse.js';
 import {readRange} from './reads.js';
 import {readableRanges, refreshRights} from './rights.js';
@@ -12,9 +14,10 @@ import {readableRanges, refreshRights} from './rights.js';
 /** @typedef {import('../data/bytes.js').Bytes} Bytes */
 /** @typedef {import('../data/ranges.js').Range} Range */
 /** @typedef {ReturnType<typeof changeOf>} Change */
-/** @typedef {{revision: number, cause: 'flood' | 'compaction'}} Gap It follows its revision. */
+/** @typedef {{revision: number, cause: 'flood' | 'compaction' | 'size'}} Gap After its revision. */
 
 export const ITEMS_MAX = 200;
+// The watch begins so far back. PastChanges searches the history before that.
 const PAST_REVISIONS = 50;
 const VALUE_BYTES_KEPT = 120;
 const RETRY_MS = 2000;
@@ -48,6 +51,14 @@ export class Feed {
   floor = -1;
   /** After a flood: a revision that was left out. The next watch begins with the present. */
   leftOut = 0;
+  /** @type {PastChanges | null} */
+  past = null;
+  /** The `source` of the items. */
+  begunWith = '';
+  /** The highest revision that the store is known to have had. */
+  highest = 0;
+  restarts = 0;
+  hasGoneBack = false;
   allowance = BURST_BYTES;
   allowedAtMs = performance.now();
   isOpen = false;
@@ -64,11 +75,32 @@ export class Feed {
     return within(readableRanges(), prefixRange(this.prefix));
   }
 
+  get source() {
+    return JSON.stringify([pulse.restarts, this.ranges]);
+  }
+
+  /** True while older changes may still arrive. */
+  get isSearching() {
+    const {past} = this;
+    return !past || !(past.isComplete || past.isTooLarge || this.items.length === ITEMS_MAX);
+  }
+
+  /** @param {import('./cluster.js').Overview} overview */
+  begin({revision, compactRevision}) {
+    // Only a restart can take the store back. Otherwise the overview may just lag behind the watch.
+    this.hasGoneBack ||= this.restarts !== pulse.restarts && revision < this.highest;
+    const floor = Math.max(revision - PAST_REVISIONS, compactRevision - 1, 0);
+    Object.assign(this, {items: [], seen: new Map(), floor, leftOut: 0, highest: revision,
+      isOpen: false, restarts: pulse.restarts, begunWith: this.source});
+    this.past = new PastChanges(this.ranges, floor, compactRevision);
+    this.onChange();
+  }
+
   /** @param {AbortSignal} signal */
   async run(signal) {
     while (!signal.aborted) {
       await refreshRights();
-      const restMs = pulse.overview && this.ranges.length > 0 ?
+      const restMs = pulse.overview && !pulse.overview.isStarting && this.ranges.length > 0 ?
         await this.round(pulse.overview, signal) : RETRY_MS / 4;
       this.onChange();
       await sleep(restMs, signal);
@@ -81,8 +113,9 @@ export class Feed {
    * @param {import('./cluster.js').Overview} overview  @param {AbortSignal} signal
    * @returns {Promise<number>} the time to rest
    */
-  async round({revision, compactRevision}, signal) {
-    if (this.floor < 0) this.floor = Math.max(revision - PAST_REVISIONS, compactRevision, 0);
+  async round(overview, signal) {
+    const {revision} = overview;
+    if (this.source !== this.begunWith) this.begin(overview);
     if (this.leftOut > 0) {
       Object.assign(this, {floor: Math.max(revision, this.leftOut), leftOut: 0, seen: new Map()});
     }
@@ -90,12 +123,14 @@ export class Feed {
     const round = childOf(signal);
     // The pulse notices a connection that has died in silence.
     const check = () => refreshRights().then(() => {
-      if (pulse.error || JSON.stringify(ranges) !== JSON.stringify(this.ranges)) round.abort();
+      if (pulse.error || this.source !== this.begunWith) round.abort();
+      else this.highest = Math.max(this.highest, pulse.overview?.revision ?? 0);
     });
     pulse.events.addEventListener('beat', check, {signal: round.signal});
     document.addEventListener('visibilitychange', () => round.abort(), {signal: round.signal});
     try {
-      return await this.watch(ranges, round.signal);
+      const watching = this.watch(ranges, round.signal);
+      return await Promise.race([watching, this.search(round.signal).then(() => watching)]);
     } catch (error) {
       this.error = round.signal.aborted ? pulse.error : error;
       // If the token has ended, a call asks for the login.
@@ -104,6 +139,17 @@ export class Feed {
       return this.error ? RETRY_MS : 0;
     } finally {
       round.abort();
+    }
+  }
+
+  /** @param {AbortSignal} signal */
+  async search(signal) {
+    const {past} = this;
+    while (past && this.isSearching) {
+      const events = await past.next(signal);
+      if (past !== this.past) return;
+      this.add(events.map(changeOf).sort((a, b) => a.revision - b.revision));
+      if (past.isTooLarge && !past.isComplete) this.add([{revision: past.last, cause: 'size'}]);
     }
   }
 
@@ -151,6 +197,7 @@ export class Feed {
     const all = [...fresh.slice(-ITEMS_MAX).reverse(), ...this.items];
     const byId = new Map(all.map((item) => [`${ageOf(item)} ${'key' in item && item.key}`, item]));
     this.items = [...byId.values()].sort((a, b) => ageOf(a) - ageOf(b)).slice(0, ITEMS_MAX);
+    this.highest = Math.max(this.highest, this.items[0]?.revision ?? 0);
     this.onChange();
   }
 }

@@ -7,15 +7,24 @@
 import {rangeFields} from '../data/ranges.js';
 import {currentUser, post} from './gateway.js';
 import {sleep, whenVisible} from './pace.js';
-import {readableRanges, refreshRights} from './rights.js';
+import {pulse} from './pulse.js';
+import {readableRanges, refreshRights, rightsVersion} from './rights.js';
 
 const ROUND_MS_MIN = 500;
 const ROUND_MS_WITHOUT_WATCH = 2000;
-// A new round also finds new rights, and replaces a connection that has died in silence.
+// A new round also replaces a connection that has died in silence.
 const ROUND_MS_MAX = 30_000;
 // A slow reading, such as a search in many keys, is followed by a longer rest.
 const REST_PER_READING = 4;
 const REST_MS_MAX = 5000;
+
+/**
+ * No watch reports new rights, a compaction, or a restored snapshot. The member even keeps a watch
+ * open for a while after its user has lost the permission.
+ * @returns {string} a text that changes with each of those
+ */
+export const circumstances = () =>
+  `${pulse.restarts} ${pulse.overview?.compactRevision ?? 0} ${rightsVersion()}`;
 
 /**
  * Resolves with true at the first event, and with false if the watch fails or ends.
@@ -56,6 +65,9 @@ export async function follow(read, signal) {
     const end = () => round.abort();
     signal.addEventListener('abort', end);
     document.addEventListener('visibilitychange', end);
+    const before = circumstances();
+    pulse.events.addEventListener('beat',
+      () => refreshRights().then(() => circumstances() !== before && end()), round);
 
     const opening = new AbortController();
     const event = firstEvent(round.signal, () => opening.abort()).finally(() => {

@@ -39,6 +39,7 @@ export class ApiError extends Error {
       code === 16 || /revision of auth store is old|user name is empty/.test(message);
     // Unavailable and DeadlineExceeded: a change may still be applied.
     this.isUncertain = [0, 4, 14].includes(code);
+    this.isTooLarge = /request is too large|received message larger/.test(message);
   }
 }
 

@@ -3,14 +3,16 @@
 import {covers, merged, prefixRange, rangeOf} from '../data/ranges.js';
 import {readAuthStatus, readRole, readUser} from './accounts.js';
 import {currentUser, forgetRefusals} from './gateway.js';
+import {pulse} from './pulse.js';
 
 /** @typedef {import('../data/ranges.js').Range} Range */
 
-const FRESH_MS = 10_000;
+const FRESH_MS = 2000;
 const ALL = [prefixRange('')];
 const OF_ROOT = {readable: ALL, writable: ALL, isRoot: true};
 
 let rights = OF_ROOT;
+/** The state of the users and roles from which `rights` come. */
 let authStatus = '';
 let readAt = -Infinity;
 let reading = Promise.resolve();
@@ -31,13 +33,11 @@ export const mayChange = (range) => covers(rights.readable, range) && mayWrite(r
 
 export const mayWriteAny = () => rights.writable.length > 0;
 
-/** @param {string} user */
-async function rightsOf(user) {
-  const options = {timeoutMs: 2000};
-  const status = await readAuthStatus(options);
-  if (JSON.stringify(status) !== authStatus) forgetRefusals();
-  authStatus = JSON.stringify(status);
-  if (!status.isEnabled) return OF_ROOT;
+/** @returns {string} a text that changes with the rights */
+export const rightsVersion = () => JSON.stringify(rights);
+
+/** @param {string} user  @param {import('./gateway.js').Options} options */
+async function rightsOf(user, options) {
   const {roles} = await readUser(user, options);
   if (roles.includes('root')) return OF_ROOT;
   const found = await Promise.all(roles.map((role) => readRole(role, options)));
@@ -47,12 +47,23 @@ async function rightsOf(user) {
   return {readable, writable, isRoot: false};
 }
 
+/** @param {string} user */
+async function readRights(user) {
+  const options = {timeoutMs: 2000};
+  const status = await readAuthStatus(options);
+  const now = JSON.stringify([status, pulse.restarts]);
+  if (now === authStatus) return;
+  forgetRefusals();
+  rights = status.isEnabled ? await rightsOf(user, options) : OF_ROOT;
+  authStatus = now;
+}
+
 /** Reads the rights again if they are old. Without a leader that fails, and the known ones stay. */
 export function refreshRights() {
   const user = currentUser();
   if (user !== null && performance.now() - readAt >= FRESH_MS) {
-    readAt = performance.now();
-    reading = rightsOf(user).then((found) => void (rights = found), () => {});
+    readAt = Infinity;
+    reading = readRights(user).catch(() => {}).then(() => void (readAt = performance.now()));
   }
   return reading;
 }

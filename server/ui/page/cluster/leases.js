@@ -13,20 +13,22 @@ import {
 } from '../widgets/parts.js';
 import {confirmRevoke} from '../widgets/revoke.js';
 
-/** @typedef {import('../api/cluster.js').Lease} Lease */
+/** @typedef {import('../api/cluster.js').Lease & {hasUnknownKeys?: boolean}} Lease */
 
 const PAGE_LEASES = 5;
 const REFRESH_MS = 3000;
-// The API has no pages. A longer list of leases or of a lease's keys is read once, not repeatedly.
+// The API has no pages. A longer list of leases is read less often, and a longer list of a lease's
+// keys only once.
 const LIVE_ITEMS_MAX = 2000;
 // And more leases than this are read only when the user asks.
 const UNASKED_LEASES_MAX = 50_000;
 
 /** @param {Lease} lease  @param {() => unknown} onRevoked */
-function leaseRow({id, granted, endsAtMs, keys}, onRevoked) {
+function leaseRow({id, granted, endsAtMs, keys, hasUnknownKeys}, onRevoked) {
   const left = Math.max(0, (endsAtMs - performance.now()) / 1000);
-  return h('li', {},
-    h('span.lease-keys', {}, keys.length === 0 ? h('span.muted', {}, 'No keys') :
+  return h('li', {'data-id': id},
+    h('span.lease-keys', {}, keys.length === 0 ?
+      h('span.muted', {}, hasUnknownKeys ? 'Keys unknown' : 'No keys') :
       h('a', {href: keyLink(keys[0])}, keyText(keys[0])),
     keys.length > 1 && h('small.muted', {}, `+${count(keys.length - 1)}`)),
     h('span', {}, duration(Math.ceil(left)), h('span.muted', {}, ` of ${duration(granted)}`)),
@@ -44,6 +46,7 @@ export class LeasesCard {
   leases = [];
   /** @type {Set<string>} The leases whose keys were too many, or did not arrive in time. */
   large = new Set();
+  listedAtMs = -Infinity;
   first = 0;
   isAsked = false;
   /** @type {unknown} */
@@ -60,48 +63,60 @@ export class LeasesCard {
   }
 
   get isOffered() {
-    return !this.ids && !this.isAsked && (pulse.overview?.leases ?? 0) > UNASKED_LEASES_MAX;
+    return !this.isAsked && (pulse.overview?.leases ?? 0) > UNASKED_LEASES_MAX;
   }
 
   /** @param {string} id */
   async readOne(id) {
     const known = this.leases.find((lease) => lease.id === id)?.keys ?? [];
-    if (this.large.has(id)) return {...await readLease(id, false, this.signal), keys: known};
+    if (this.large.has(id)) {
+      return {...await readLease(id, false, this.signal), keys: known, hasUnknownKeys: true};
+    }
     const lease = await readLease(id, true, this.signal).catch((error) => {
-      if (error instanceof ApiError && error.isUncertain) this.large.add(id);
+      if (/took too long/.test(error.message)) this.large.add(id);
       throw error;
     });
     if (lease.keys.length > LIVE_ITEMS_MAX) this.large.add(id);
     return lease;
   }
 
+  async list() {
+    this.ids = (await listLeases(this.signal)).sort();
+    this.listedAtMs = performance.now();
+  }
+
+  get isListOld() {
+    const length = Math.min(this.ids?.length ?? 0, pulse.overview?.leases ?? 0);
+    return length <= LIVE_ITEMS_MAX ||
+      performance.now() - this.listedAtMs > REFRESH_MS * length / LIVE_ITEMS_MAX;
+  }
+
+  /** @returns {Promise<boolean>} false if a lease of the page has ended */
+  async readPage() {
+    /** @type {string[]} */
+    const ids = this.ids ?? [];
+    if (this.first >= ids.length) this.first = 0;
+    const {first} = this;
+    const page = ids.slice(first, first + PAGE_LEASES);
+    const leases = await Promise.all(page.map((id) => this.readOne(id)));
+    if (first === this.first) this.leases = leases.filter((lease) => !lease.hasEnded);
+    for (const id of this.large) if (!page.includes(id)) this.large.delete(id);
+    return !leases.some((lease) => lease.hasEnded);
+  }
+
   async read() {
     if (this.isOffered) return;
     try {
       await refreshRights();
-      if (!this.ids || this.ids.length <= LIVE_ITEMS_MAX) {
-        this.ids = (await listLeases(this.signal)).sort();
+      if (this.isListOld || !await this.readPage()) {
+        await this.list();
+        await this.readPage();
       }
-      if (this.first >= this.ids.length) this.first = 0;
-      const {first} = this;
-      const page = this.ids.slice(first, first + PAGE_LEASES);
-      const leases = await Promise.all(page.map((id) => this.readOne(id)));
-      if (first === this.first) this.leases = leases.filter((lease) => !lease.hasEnded);
-      for (const id of this.large) if (!page.includes(id)) this.large.delete(id);
       this.error = null;
     } catch (error) {
       this.error = error;
     }
     this.draw();
-  }
-
-  /**
-   * A long list is not read again.
-   * @param {string} id
-   */
-  forget(id) {
-    this.ids &&= this.ids.filter((each) => each !== id);
-    this.read();
   }
 
   body() {
@@ -120,7 +135,7 @@ export class LeasesCard {
       return emptyState('keys', 'No leases', h('p', {}, 'A key with a TTL has one.'));
     }
     return [
-      h('ul', {}, this.leases.map((lease) => leaseRow(lease, () => this.forget(lease.id)))),
+      h('ul', {}, this.leases.map((lease) => leaseRow(lease, () => this.read()))),
       pager(first, PAGE_LEASES, length, (to) => Object.assign(this, {first: to}).read()),
     ];
   }

@@ -21,19 +21,25 @@ function lagOf({lag, isLagging}) {
   return isLagging ? badge(count(lag), 'warning') : count(lag);
 }
 
-/** @param {import('../api/cluster.js').Overview} overview */
-export function members({members: all, leader, self}) {
+/**
+ * @param {import('../api/cluster.js').Overview} overview
+ * @param {boolean} isOld The member has stopped responding, so only names and addresses are known.
+ */
+export function members({members: all, leader, self}, isOld) {
+  /** @param {Member} member */
+  const level = ({isConnected}) => (isOld ? '' : isConnected ? 'good' : 'bad');
   /** @param {Member} member */
   const role = (member) => {
+    if (isOld) return badge('Unknown');
     if (!member.isConnected) return badge('Unreachable', 'bad');
     if (member === leader) return badge('Leader', 'accent');
     if (member.isReadReplica) return badge('Read replica');
     return badge(member.isLearner ? 'Learner' : leader ? 'Follower' : 'No leader');
   };
   return table(['Name', 'State', 'Address', 'ID', 'Lag>'], all.map((member) => [
-    h('span.member', {class: member.isConnected ? 'good' : 'bad'}, h('span.dot'),
+    h('span.member', {class: level(member)}, h('span.dot'),
       h('bdi', {}, member.name), member === self && h('small.muted', {}, 'this one')),
     h('span.badges', {}, role(member), member.isCorrupt && badge('Corrupt', 'warning')),
-    address(member), h('code', {}, hexId(member.id)), lagOf(member),
+    address(member), h('code', {}, hexId(member.id)), isOld ? '–' : lagOf(member),
   ]));
 }

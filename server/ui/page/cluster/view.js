@@ -18,15 +18,16 @@ import {members} from './members.js';
 const figure = (label, value, ...more) => h('div.card.figure', {},
   h('span.muted', {}, label), h('strong', {}, value), h('small.muted', {}, ...more));
 
-/** @param {Overview} overview */
-function figures(overview) {
+/** @param {Overview} overview  @param {boolean} isOld */
+function figures(overview, isOld) {
   const {leader, keys, bytesInUse, quota, revision, compactRevision, alarms} = overview;
   const connected = overview.members.filter((member) => member.isConnected).length;
   const share = Math.min(1, bytesInUse / quota);
   return [
-    figure('Leader', leader?.name ?? 'None',
-      `${connected} of ${overview.members.length} up · `,
-      alarms.length === 0 ? 'no alarms' : counted(alarms.length, 'alarm')),
+    isOld ? figure('Leader', 'Unknown', 'state of the members unknown') :
+      figure('Leader', leader?.name ?? 'None',
+        `${connected} of ${overview.members.length} up · `,
+        alarms.length === 0 ? 'no alarms' : counted(alarms.length, 'alarm')),
     figure('Keys', count(keys),
       `${counted(overview.watchers, 'watcher')} · ${counted(overview.leases, 'lease')}`),
     figure('Revision', count(revision),
@@ -65,11 +66,11 @@ export class ClusterView {
       !overview && (error ? emptyState('bad', 'Nothing is known yet') : loading()));
     if (!overview) return;
     show(this.findings, findings(overview).map(notice));
-    show(this.figures, figures(overview));
+    show(this.figures, figures(overview, Boolean(error)));
     show(this.members,
-      cardHead('Members',
+      cardHead('Members', !error &&
         h('span.muted', {}, `Version ${overview.version} · up ${duration(overview.uptime)}`)),
-      members(overview));
+      members(overview, Boolean(error)));
     show(this.backups, cardHead('Backups'), backups(overview));
     this.charts.draw();
     this.space.start();

@@ -1,4 +1,5 @@
 // The details of a folder, or of all keys.
+import {ApiError} from '../api/gateway.js';
 import {readRange} from '../api/reads.js';
 import {mayChange, readableRanges, refreshRights} from '../api/rights.js';
 import {prefixRange, within} from '../data/ranges.js';
@@ -36,16 +37,17 @@ export class FolderPanel {
   async refresh() {
     try {
       await refreshRights();
-      const parts = await Promise.all(within(readableRanges(), prefixRange(this.folder))
-        .map((range) => readRange(range, {count_only: true}, this.signal)));
+      const ranges = within(readableRanges(), prefixRange(this.folder));
+      if (ranges.length === 0) throw new ApiError('permission denied', 7);
+      const parts = await Promise.all(
+        ranges.map((range) => readRange(range, {count_only: true}, this.signal)));
       const keys = parts.reduce((sum, part) => sum + part.count, 0);
-      // The first key of an empty folder makes the measurement worth repeating.
-      if (this.counted?.keys === 0 && keys > 0) this.space.stage = 'waiting';
-      this.counted = {keys, revision: parts[0]?.revision ?? 0};
+      this.counted = {keys, revision: parts[0].revision};
       this.error = null;
       this.space.start(keys);
     } catch (error) {
       this.error = error;
+      if (error instanceof ApiError && error.isDenied) this.counted = null;
     }
     this.draw();
     return !this.error;
@@ -62,7 +64,7 @@ export class FolderPanel {
           changeButton('Delete', 'delete', isAllowed, () => deleteFolder(folder, onChange)),
       ]),
       counted ? facts([['Keys', count(counted.keys)],
-        counted.revision > 0 && ['At revision', count(counted.revision)]]) :
+        ['At revision', count(counted.revision)]]) :
         error ? errorState(error, () => this.refresh()) : loading());
   }
 }

@@ -1,5 +1,6 @@
 // The details of a key: its revisions and lease, and its value or its history.
 import {readLease} from '../api/cluster.js';
+import {circumstances} from '../api/follow.js';
 import {ApiError} from '../api/gateway.js';
 import {pulse} from '../api/pulse.js';
 import {readRange} from '../api/reads.js';
@@ -36,6 +37,8 @@ export class KeyPanel {
   /** @type {unknown} */
   error = null;
   reading = Promise.resolve(true);
+  /** The circumstances() under which `kv` was read. */
+  readUnder = '';
 
   /**
    * @param {import('../data/bytes.js').Bytes} key  @param {string} tab
@@ -69,12 +72,15 @@ export class KeyPanel {
       (await readRange(keyRange(this.key), fields, this.signal)).kvs[0] ?? null;
     try {
       await refreshRights();
-      const isSame = this.kv && this.kv.modRevision === (await get({keys_only: true}))?.modRevision;
+      const now = circumstances();
+      const isSame = this.kv && now === this.readUnder &&
+        this.kv.modRevision === (await get({keys_only: true}))?.modRevision;
       const kv = isSame ? this.kv : await get({});
       if (kv && !(isSame && this.origin?.time)) {
         [this.origin] = await readOrigins([kv.modRevision], this.signal);
       }
       this.kv = kv;
+      this.readUnder = now;
       this.error = null;
       if (this.kv?.lease) this.countDown();
     } catch (error) {

@@ -96,7 +96,8 @@ export class Tree {
       'aria-level': depth + 1,
       'aria-expanded': kind === 'folder' && String(row.isOpen),
       'aria-selected': String(isSame(this.selected, row)),
-      onclick: () => this.activate(at),
+      // The rows may have moved since the user pressed this one.
+      onclick: () => this.activate(this.rows.findIndex((other) => isSame(row, other))),
     },
     h('span.twist', {}, kind === 'folder' && icon('chevron')),
     kind === 'more' &&

@@ -49,11 +49,7 @@ export class KeysView {
   }
 
   listen() {
-    const showHint = () => {
-      this.v2Hint.hidden = !pulse.overview?.hasV2Keys;
-    };
-    showHint();
-    pulse.events.addEventListener('beat', showHint, {signal: this.signal});
+    pulse.events.addEventListener('beat', () => this.drawFoot(), {signal: this.signal});
     let timer = 0;
     this.search.oninput = () => {
       clearTimeout(timer);
@@ -97,7 +93,7 @@ export class KeysView {
   }
 
   async startSearch() {
-    const contains = parseKey(this.search.value);
+    const contains = parseKey(this.search.value.trim());
     const signal = this.restart('search');
     const listing = contains ? new Listing('', contains, signal) : this.root;
     Object.assign(this.tree, {listing, rows: [], cursor: undefined, cursorAt: 0});
@@ -110,6 +106,8 @@ export class KeysView {
 
   /** @param {import('../data/route.js').Route} route */
   async select({key, folder = '', tab = 'value'}) {
+    // As a bare prefix, "shop" would include the keys of "shopping/".
+    if (folder !== '' && !folder.endsWith('/')) folder += '/';
     if (this.panel instanceof KeyPanel && this.panel.key === key) return this.panel.showTab(tab);
     const signal = this.restart('panel');
     const onChange = () => this.refresh();
@@ -163,12 +161,16 @@ export class KeysView {
     this.tree.update();
     show(this.create, button('New key', () => createKey(this.currentFolder, () => this.refresh()),
       {symbol: 'plus', class: 'primary', disabled: !mayWriteAny()}));
+    this.drawFoot();
+  }
 
+  drawFoot() {
+    this.v2Hint.hidden = !pulse.overview?.hasV2Keys;
     const {entries, next, contains, error} = this.tree.listing;
     const isLive = this.running.follow !== null;
     const found = contains && entries && `${count(entries.length)}${next ? ' or more' : ''} found`;
     show(this.foot,
       h('span.grow', {}, found || h('a', {href: '#keys'}, 'All keys')),
-      liveButton(isLive, error, () => this.setLive(!isLive)));
+      liveButton(isLive, error ?? pulse.error, () => this.setLive(!isLive)));
   }
 }

@@ -62,21 +62,67 @@ function update(old, fresh) {
   show(old, [...fresh.childNodes]);
 }
 
+// A click acts on what the user has pressed. So the part of the page around a pressed link, button
+// or row stays as it is until the click has had its effect.
+/** @type {Element | null} */
+let pressed = null;
+/** @type {Map<Element, Child[]>} */
+const postponed = new Map();
+let releaseTimer = 0;
+// A touch screen sends the click a moment after the finger has lifted.
+const CLICK_DELAY_MS = 300;
+
+function release() {
+  clearTimeout(releaseTimer);
+  pressed = null;
+  for (const [parent, children] of postponed) show(parent, ...children);
+  postponed.clear();
+}
+
+/** @param {number} ms */
+const releaseAfter = (ms) => () => {
+  clearTimeout(releaseTimer);
+  releaseTimer = setTimeout(release, ms);
+};
+
+addEventListener('pointerdown', ({target}) => {
+  clearTimeout(releaseTimer);
+  pressed = /** @type {Element} */ (target).closest('a, button, [role=treeitem]');
+  if (!pressed) release();
+}, true);
+addEventListener('pointerup', releaseAfter(CLICK_DELAY_MS), true);
+for (const type of ['click', 'pointercancel', 'contextmenu']) {
+  addEventListener(type, releaseAfter(0), true);
+}
+addEventListener('blur', release);
+
+/** @param {Node} node */
+const idOf = (node) => (node instanceof Element ? node.getAttribute('data-id') : null);
+
 /**
  * Makes the content of `parent` equal to `children`. It keeps the nodes that fit, so that a live
  * view does not take away the focus, a selection, or the button under the pointer. So the children
- * must be new: keep no reference to them.
+ * must be new: keep no reference to them. A row with a "data-id" never turns into another row.
  * @param {Element} parent  @param {...Child} children
  */
 export function show(parent, ...children) {
-  const olds = [...parent.childNodes];
+  if (parent.contains(pressed)) return void postponed.set(parent, children);
+  postponed.delete(parent);
   const nodes = nodesOf(children);
-  nodes.forEach((fresh, at) => {
-    const old = olds[at];
-    if (!old) parent.append(fresh);
-    else if (old.nodeName !== fresh.nodeName) old.replaceWith(fresh);
+  const ids = new Set([null, ...nodes.map(idOf)]);
+  for (const old of [...parent.childNodes]) if (!ids.has(idOf(old))) old.remove();
+  const olds = [...parent.childNodes];
+  let used = 0;
+  for (const fresh of nodes) {
+    const old = olds[used];
+    if (!old || idOf(old) !== idOf(fresh)) {
+      parent.insertBefore(fresh, old ?? null);
+      continue;
+    }
+    ++used;
+    if (old.nodeName !== fresh.nodeName) old.replaceWith(fresh);
     else if (old instanceof Element) update(/** @type {any} */ (old), /** @type {any} */ (fresh));
     else if (old.nodeValue !== fresh.nodeValue) old.nodeValue = fresh.nodeValue;
-  });
-  for (const old of olds.slice(nodes.length)) old.remove();
+  }
+  for (const old of olds.slice(used)) old.remove();
 }

@@ -50,12 +50,16 @@ export const authorText = ({author, user}) => (author === 'USER' ?
 /** @param {unknown} error  @returns {string} a message */
 export function messageOf(error) {
   if (error instanceof ApiError && error.isDenied) return 'Your roles do not allow this.';
+  if (error instanceof ApiError && error.isTooLarge) {
+    return 'The request is too large. The limit is the member’s --max-request-bytes, ' +
+      'which is 1.5 MiB by default.';
+  }
   const message = error instanceof Error ? error.message : String(error);
   return message.replace(/^[a-z]/, (first) => first.toUpperCase()).replace(/[^.]$/, '$&.');
 }
 
 /**
- * @param {string} label  @param {() => unknown} onclick
+ * @param {string} label  @param {(event: Event) => unknown} onclick
  * @param {import('./dom.js').Attributes} more
  */
 export const button = (label, onclick, {symbol, ...more} = {}) =>
@@ -101,8 +105,11 @@ export const facts = (pairs) => h('dl.facts', {}, pairs.map((pair) =>
  */
 export function table(titles, rows) {
   /** @param {'th' | 'td'} tag  @param {Child[]} cells */
-  const row = (tag, cells) => h('tr', {}, cells.map((cell, at) =>
-    h(tag, {class: String(titles[at]).endsWith('>') ? 'number' : ''}, cell)));
+  const row = (tag, cells) => {
+    const elements = cells.map((cell, at) =>
+      h(tag, {class: String(titles[at]).endsWith('>') ? 'number' : ''}, cell));
+    return h('tr', {'data-id': elements[0].textContent}, elements);
+  };
   return h('table', {},
     h('thead', {}, row('th', titles.map((title) => title && title.replace('>', '')))),
     h('tbody', {}, rows.map((cells) => row('td', cells))));

@@ -1,8 +1,11 @@
-// What takes the space in a folder, as bars. The member reads every row for it, so it is not live.
+// What takes the space in a folder, as bars. The member reads every row for it, so the card
+// measures again only after a long rest, and says meanwhile that its figures are old.
 import {readUsage} from '../api/cluster.js';
+import {circumstances} from '../api/follow.js';
 import {pulse} from '../api/pulse.js';
+import {refreshRights, rightsVersion} from '../api/rights.js';
 import {folderLink, keyLink} from '../data/route.js';
-import {count, size} from '../data/units.js';
+import {count, duration, size} from '../data/units.js';
 import {h, show} from './dom.js';
 import {icon} from './icons.js';
 import {
@@ -17,6 +20,12 @@ const ENTRIES_MAX = 10;
 const OPENED_MAX = 3;
 // A larger store is measured only when the user asks.
 const UNASKED_KEYS_MAX = 200_000;
+// An open page keeps the member measuring for 2% of the time at most.
+const REST_PER_MEASUREMENT = 50;
+const REST_MS_MIN = 2000;
+
+/** @returns {string} a text that changes whenever the figures may have changed */
+const stateOfStore = () => `${pulse.overview?.revision} ${circumstances()}`;
 
 /** @param {Space} space */
 const allBytes = (space) => space.bytes + space.historyBytes;
@@ -54,6 +63,9 @@ export class SpaceCard {
   usage = null;
   /** @type {unknown} */
   error = null;
+  keys = 0;
+  /** What the last measurement began with. It has no end while it runs. */
+  last = {store: '', rights: '', beginMs: 0, endMs: Infinity};
 
   /**
    * @param {Bytes} folder  @param {'here' | 'in the tree'} opens where a click opens a folder
@@ -63,6 +75,7 @@ export class SpaceCard {
     this.folder = folder;
     this.opens = opens;
     this.signal = signal;
+    pulse.events.addEventListener('beat', () => this.keepTrue(), {signal});
     this.draw();
   }
 
@@ -71,24 +84,43 @@ export class SpaceCard {
    * @param {number | undefined} keys
    */
   start(keys = pulse.overview?.keys) {
-    if (this.stage !== 'waiting' || keys === undefined) return;
+    if (keys === undefined) return;
+    this.keys = keys;
+    if (this.stage !== 'waiting') return;
     this.stage = 'offered';
     if (keys <= UNASKED_KEYS_MAX) this.measure(this.folder);
     else this.draw();
   }
 
-  /** @param {Bytes} folder */
-  async measure(folder) {
-    Object.assign(this, {folder, stage: 'measuring', usage: null, error: null});
-    this.draw();
-    try {
-      const usage = await readLargest(folder, this.signal);
-      if (folder !== this.folder) return;
-      this.usage = usage;
-    } catch (error) {
-      this.error = error;
+  async keepTrue() {
+    await refreshRights();
+    const {store, rights, beginMs, endMs} = this.last;
+    if (endMs === Infinity || this.stage !== 'measuring') return;
+    if (rights !== rightsVersion()) {
+      Object.assign(this, {stage: 'waiting', usage: null, error: null}).start(this.keys);
+      return;
     }
-    this.draw();
+    const restMs = Math.max(REST_MS_MIN, (endMs - beginMs) * REST_PER_MEASUREMENT);
+    const isDue = this.keys <= UNASKED_KEYS_MAX && performance.now() >= endMs + restMs;
+    if (isDue && store !== stateOfStore()) this.read();
+    else this.draw();
+  }
+
+  /** @param {Bytes} folder */
+  measure(folder) {
+    Object.assign(this, {folder, stage: 'measuring', usage: null, error: null}).draw();
+    return this.read();
+  }
+
+  /** The former figures stay in sight meanwhile. */
+  async read() {
+    const running = (this.last = {...this.last, endMs: Infinity});
+    await refreshRights();
+    const begun = {store: stateOfStore(), rights: rightsVersion(), beginMs: performance.now()};
+    const result = await readLargest(this.folder, this.signal)
+      .then((usage) => ({usage, error: null}), (error) => ({error}));
+    if (running !== this.last) return;
+    Object.assign(this, result, {last: {...begun, endMs: performance.now()}}).draw();
   }
 
   /** @param {Bytes} folder  @param {import('./dom.js').Child} name */
@@ -121,7 +153,9 @@ export class SpaceCard {
     }
     if (!this.usage) return loading('Measuring…');
     const {entries, total} = this.usage;
-    if (entries.length === 0) return emptyState('folder', 'Nothing takes space here');
+    const age = this.last.store !== stateOfStore() && h('span.age', {},
+      `Measured ${duration((performance.now() - this.last.beginMs) / 1000)} ago; may be old.`);
+    if (entries.length === 0) return emptyState('folder', 'Nothing takes space here', age);
     const rest = allBytes(total) - entries.reduce((sum, each) => sum + allBytes(each), 0);
     return [
       table(['Name', '', 'Keys>', 'Current>', 'History>'],
@@ -129,7 +163,7 @@ export class SpaceCard {
       h('div.card-foot', {},
         h('span.current', {}, h('span.dot'), `${size(total.bytes)} current`),
         h('span.history', {}, h('span.dot'), `${size(total.historyBytes)} history`),
-        rest > 0 && h('span', {}, `${size(rest)} of that in smaller entries`)),
+        rest > 0 && h('span', {}, `${size(rest)} of that in smaller entries`), age),
     ];
   }
 

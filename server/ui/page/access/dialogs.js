@@ -1,6 +1,7 @@
 // The dialogs that change users and roles. Each resolves with true if it has made its change.
 import * as accounts from '../api/accounts.js';
-import {currentUser} from '../api/gateway.js';
+import {ApiError, currentUser} from '../api/gateway.js';
+import {explainUnconfirmed} from '../api/writes.js';
 import {parseKey, printName} from '../data/escapes.js';
 import {SCOPES, TYPES, permissionOf} from '../data/permissions.js';
 import {openForm, toast} from '../widgets/dialog.js';
@@ -10,20 +11,32 @@ import {nameText, permissionText} from './names.js';
 
 /** @typedef {import('../widgets/dom.js').Child} Child */
 
-/** @param {unknown} error  @returns {never} */
-function explain(error) {
-  if (!(error instanceof Error && /invalid auth management/.test(error.message))) throw error;
-  throw new Error('The user root and its role must stay while authentication is on.');
+/** @param {unknown} error  @param {boolean} isRetry of an unconfirmed change  @returns {never} */
+function explain(error, isRetry) {
+  if (!(error instanceof ApiError)) throw error;
+  if (/invalid auth management/.test(error.message)) {
+    throw new Error('The user root and its role must stay while authentication is on.');
+  }
+  if (isRetry && /already exists|not found|not granted/.test(error.message)) {
+    throw new Error(`${error.message}. The earlier try may have worked. Cancel, and check.`);
+  }
+  return explainUnconfirmed(error);
 }
 
 /**
  * @param {string} action  @param {Child} body  @param {() => Promise<unknown>} change
  * @param {string} report
  */
-const ask = (action, body, change, report, isDangerous = false) => openForm({
-  title: isDangerous ? `${action}?` : action, body, action, isDangerous,
-  submit: () => change().then(() => toast(report), explain),
-});
+function ask(action, body, change, report, isDangerous = false) {
+  let isRetry = false;
+  return openForm({
+    title: isDangerous ? `${action}?` : action, body, action, isDangerous,
+    submit: () => change().then(() => toast(report), (error) => {
+      isRetry ||= error.isUncertain;
+      explain(error, isRetry);
+    }),
+  });
+}
 
 /** @param {'User' | 'Role'} kind  @param {string} name */
 const subject = (kind, name) => h('p.subject', {}, `${kind} `, nameText(name));

@@ -127,7 +127,10 @@ export function batchesOf(steps) {
 
 /** @param {unknown} error  @returns {string | null} why a key was left; null for other errors */
 function reasonOf(error) {
-  if (error instanceof Conflict) return 'it has changed in the meantime';
+  if (error instanceof Conflict) {
+    return error.isRetry ? 'it has changed, perhaps after an earlier try restored it' :
+      'it has changed in the meantime';
+  }
   if (!(error instanceof ApiError)) return null;
   if (error.isDenied) return 'your roles do not allow it, or a key of its lease';
   if (/lease not found/.test(error.message)) return 'its lease has expired in the meantime';

@@ -54,7 +54,7 @@ export async function listKeys({prefix, contains}, start, limit, signal) {
   };
 }
 
-/** @param {Bytes} key  @param {number} wanted  @param {AbortSignal} signal */
+/** @param {Bytes} key  @param {number} wanted  @param {AbortSignal} [signal] */
 export async function readHistory(key, wanted, signal) {
   /** @type {Change[]} The newest first. */
   const changes = [];

@@ -19,13 +19,15 @@ export function coloured(syntax, lines) {
   return lines.map((bytes) => (syntax === 'JSON' ? jsonParts(bytes) : [{kind: '', bytes}]));
 }
 
-/** @param {Part[]} parts  @param {number} bytes  @returns {Part[]} their first bytes */
-export function firstBytes(parts, bytes) {
+/** @param {Part[]} parts  @param {number} from  @param {number} to  @returns {Part[]} */
+export function partsBetween(parts, from, to) {
   const kept = [];
+  let at = 0;
   for (const part of parts) {
-    if (bytes <= 0) break;
-    kept.push({...part, bytes: part.bytes.slice(0, bytes)});
-    bytes -= part.bytes.length;
+    if (at >= to) break;
+    const bytes = part.bytes.slice(Math.max(0, from - at), to - at);
+    if (bytes) kept.push({...part, bytes});
+    at += part.bytes.length;
   }
   return kept;
 }

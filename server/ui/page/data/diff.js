@@ -2,16 +2,19 @@
 import {asText, hexDump} from './bytes.js';
 import {coloured, syntaxOf} from './colours.js';
 import {hasCrlf} from './editable.js';
+import {equalEnds, shortestEdits} from './edits.js';
+import {addExcerpts} from './excerpts.js';
 import {formatJson, parseJson} from './json.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
 /** @typedef {import('./colours.js').Syntax} Syntax */
 /**
  * @typedef {{kind: 'same' | 'added' | 'removed' | 'gap', bytes: Bytes,
- *            parts?: import('./colours.js').Part[]}} Line
+ *            parts?: import('./colours.js').Part[],
+ *            excerpts?: import('./excerpts.js').Excerpt[]}} Line
  */
 
-const CELLS_MAX = 4_000_000;
+const EDITS_MAX = 4000;
 const CONTEXT_LINES = 3;
 
 /** @type {((value: Bytes) => Bytes | null)[]} The most readable form first. */
@@ -37,33 +40,20 @@ function inOneForm(before, after) {
 const marked = (kind, lines) => lines.map((bytes) => ({kind, bytes}));
 
 /**
- * By the longest common subsequence. Long lists count as replaced altogether.
+ * Lists with too many differences count as replaced altogether.
  * @param {Bytes[]} left  @param {Bytes[]} right
  */
 function compare(left, right) {
-  const lines = [];
-  let l = 0;
-  let r = 0;
-  if (left.length * right.length <= CELLS_MAX) {
-    const width = right.length + 1;
-    const common = new Uint16Array((left.length + 1) * width);
-    for (let i = left.length - 1; i >= 0; --i) {
-      for (let j = right.length - 1; j >= 0; --j) {
-        const at = i * width + j;
-        common[at] = left[i] === right[j] ?
-          common[at + width + 1] + 1 : Math.max(common[at + width], common[at + 1]);
-      }
-    }
-    while (l < left.length && r < right.length) {
-      const at = l * width + r;
-      const kind = left[l] === right[r] ? 'same' :
-        common[at + width] >= common[at + 1] ? 'removed' : 'added';
-      lines.push(...marked(kind, [kind === 'added' ? right[r] : left[l]]));
-      if (kind !== 'added') ++l;
-      if (kind !== 'removed') ++r;
-    }
+  const edits = shortestEdits(left, right, EDITS_MAX);
+  if (!edits) return marked('removed', left).concat(marked('added', right));
+  const stretches = [];
+  let done = 0;
+  for (const {kind, left: l, right: r} of edits) {
+    stretches.push(marked('same', left.slice(done, l)),
+      marked(kind, [kind === 'added' ? right[r] : left[l]]));
+    done = kind === 'added' ? l : l + 1;
   }
-  return lines.concat(marked('removed', left.slice(l)), marked('added', right.slice(r)));
+  return stretches.flat().concat(marked('same', left.slice(done)));
 }
 
 /** @param {Line[]} lines */
@@ -94,17 +84,13 @@ export function diff(before, after, syntax) {
   const haveLastLineEnd = texts.every((text) => text === '' || text.endsWith('\n'));
   const [left, right] =
     texts.map((text) => (text ? (haveLastLineEnd ? text.slice(0, -1) : text).split('\n') : []));
-  const most = Math.min(left.length, right.length);
-  let head = 0;
-  while (head < most && left[head] === right[head]) ++head;
-  let tail = 0;
-  while (tail < most - head && left[left.length - 1 - tail] === right[right.length - 1 - tail]) {
-    ++tail;
-  }
+  const [head, tail] = equalEnds(left, right);
   const lines = marked('same', left.slice(0, head)).concat(
     compare(left.slice(head, left.length - tail), right.slice(head, right.length - tail)),
     marked('same', left.slice(left.length - tail)));
   addColours(lines.filter(({kind}) => kind !== 'added'), syntax ?? syntaxOf(texts[0]));
   addColours(lines.filter(({kind}) => kind !== 'removed'), syntax ?? syntaxOf(texts[1]));
-  return withGaps(lines);
+  const shown = withGaps(lines);
+  addExcerpts(shown);
+  return shown;
 }

@@ -1,24 +1,43 @@
-// Shows the lines of a diff.
-import {firstBytes} from '../data/colours.js';
-import {count, counted} from '../data/units.js';
-import {h} from '../widgets/dom.js';
+// Shows the lines of a diff. A button stands for each part that is left out.
+import {partsBetween} from '../data/colours.js';
+import {counted} from '../data/units.js';
+import {h, show} from '../widgets/dom.js';
 import {button, colouredText} from '../widgets/parts.js';
 
 /** @typedef {import('../data/diff.js').Line} Line */
+/** @typedef {(label: string, reveal: () => unknown) => Element} Offer */
 
-export const FIRST_LINES = 40;
-const LINE_BYTES_MAX = 2000;
+const FIRST_LINES = 40;
 const TAGS = /** @type {const} */ ({same: 'div', gap: 'div', added: 'ins', removed: 'del'});
 
-/** @param {Line} line */
-const lineElement = ({kind, bytes, parts = []}) => h(TAGS[kind], {class: kind},
-  colouredText(firstBytes(parts, LINE_BYTES_MAX)),
-  bytes.length > LINE_BYTES_MAX &&
-    h('i', {}, ` … and ${count(bytes.length - LINE_BYTES_MAX)} bytes`));
+/** @type {WeakMap<Line[], number>} The user's choice outlasts the redrawing of a live view. */
+const linesShown = new WeakMap();
 
-/** @param {Line[]} lines  @param {number} shown  @param {() => void} [showMore] */
-export function difference(lines, shown, showMore) {
-  const rest = counted(lines.length - shown, 'more line');
-  return h('div.diff', {}, lines.slice(0, shown).map(lineElement),
-    lines.length > shown && h('p', {}, showMore ? button(rest, showMore, {class: 'link'}) : rest));
+/** @param {Line} line  @param {Offer} offer */
+function lineElement(line, offer) {
+  const {kind, bytes, parts = [], excerpts = [[0, bytes.length]]} = line;
+  /** @param {number} from  @param {number} to */
+  const omission = (from, to) =>
+    from < to && offer(`… ${counted(to - from, 'byte')} …`, () => delete line.excerpts);
+  return h(TAGS[kind], {class: kind},
+    excerpts.map(([from, to], at) => [omission(excerpts[at - 1]?.[1] ?? 0, from),
+      ...colouredText(partsBetween(parts, from, to))]),
+    omission(excerpts[excerpts.length - 1][1], bytes.length));
 }
+
+/** @param {Line[]} lines  @returns {import('../widgets/dom.js').Leaf[]} */
+function contentOf(lines) {
+  const shown = linesShown.get(lines) ?? FIRST_LINES;
+  /** @type {Offer} */
+  const offer = (label, reveal) => button(label, ({target}) => {
+    reveal();
+    const element = /** @type {Element} */ (target).closest('.diff');
+    if (element) show(element, contentOf(lines));
+  }, {class: 'link'});
+  return [...lines.slice(0, shown).map((line) => lineElement(line, offer)),
+    lines.length > shown && h('p', {},
+      offer(counted(lines.length - shown, 'more line'), () => linesShown.set(lines, shown * 10)))];
+}
+
+/** @param {Line[]} lines */
+export const difference = (lines) => h('div.diff', {}, contentOf(lines));

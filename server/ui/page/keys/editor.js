@@ -13,7 +13,7 @@ import {openForm, toast} from '../widgets/dialog.js';
 import {h, show} from '../widgets/dom.js';
 import {PLAIN, field, keyText, notice} from '../widgets/parts.js';
 import {confirm} from './confirm.js';
-import {FIRST_LINES, difference} from './difference.js';
+import {difference} from './difference.js';
 import {ValueInput} from './value_input.js';
 
 /** @typedef {import('../data/bytes.js').Bytes} Bytes */
@@ -24,21 +24,25 @@ import {ValueInput} from './value_input.js';
  * @param {Bytes} before  @param {Bytes} after
  */
 const preview = async (before, after) => before !== after && difference(
-  after.startsWith('{') ? diff(before, after) : await decodedDiff(before, after), FIRST_LINES);
+  after.startsWith('{') ? diff(before, after) : await decodedDiff(before, after));
 
 /**
  * Like confirm(). A conflict closes the confirmation, so that the user is back in the editor.
- * @param {import('./confirm.js').Question} question
- * @returns {Promise<'done' | 'cancelled' | 'conflict'>}
+ * @param {Omit<import('./confirm.js').Question, 'run'>} question
+ * @param {() => Promise<number | null>} change  @param {string} report
+ * @returns {Promise<boolean | Conflict>} false if the user has cancelled
  */
-async function confirmWrite(question) {
-  let hasConflict = false;
-  const run = () => question.run().catch((error) => {
+async function confirmWrite(question, change, report) {
+  /** @type {Conflict | undefined} */
+  let conflict;
+  const run = () => change().then((revision) => {
+    toast(revision ? report : 'The key has this value already, perhaps from an earlier try.');
+  }, (error) => {
     if (!(error instanceof Conflict)) throw error;
-    hasConflict = true;
+    conflict = error;
   });
   const isAgreed = await confirm({...question, run});
-  return hasConflict ? 'conflict' : isAgreed ? 'done' : 'cancelled';
+  return conflict ?? isAgreed;
 }
 
 /** @param {Bytes} folder  @param {() => unknown} onChange */
@@ -57,13 +61,15 @@ export function createKey(folder, onChange) {
       if (key === '') throw new Error('The key needs a name.');
       const seconds = ttl.value.trim() === '' ? 0 : parseDuration(ttl.value);
       const outcome = await confirmWrite({
-        verb: 'Create', keys: 1, path: key, run: () => create(key, value, seconds),
+        verb: 'Create', keys: 1, path: key,
         details: [await preview('', value),
           seconds > 0 && h('p', {}, `The key expires after ${duration(seconds)}.`)],
-      });
-      if (outcome === 'conflict') throw new Error('This key exists already. Choose another name.');
-      if (outcome === 'cancelled') return false;
-      toast('Created 1 key.');
+      }, () => create(key, value, seconds), 'Created 1 key.');
+      if (outcome instanceof Conflict) {
+        throw new Error(`This key exists already${outcome.isRetry ?
+          ', with another value. The earlier try may have created it' : '. Choose another name'}.`);
+      }
+      if (!outcome) return false;
       location.hash = keyLink(key);
       onChange();
       return true;
@@ -72,15 +78,21 @@ export function createKey(folder, onChange) {
 }
 
 /** @param {KeyValue} seen  @param {KeyValue | undefined} current */
-const conflictOf = async (seen, current) => [
+function consequenceOf(seen, current) {
+  if (!current) return seen.lease === null && 'If you save again, your value recreates the key.';
+  return current.value === seen.value ? 'Its value is the one that you began with.' :
+    'If you save again, your value replaces this change:';
+}
+
+/** @param {KeyValue} seen  @param {KeyValue | undefined} current  @param {Conflict} conflict */
+const conflictOf = async (seen, current, {isRetry}) => [
   notice({
     level: 'warning',
     title: current ?
       `The key has changed at revision ${count(current.modRevision)}, while you edited` :
       'The key was deleted while you edited',
-    advice: ['Nothing was saved. ', current ?
-      'If you save again, your value replaces this change:' :
-      seen.lease === null && 'If you save again, your value recreates the key.'],
+    advice: [isRetry ? 'The earlier try may have worked before that. ' : 'Nothing was saved. ',
+      consequenceOf(seen, current)],
   }),
   current && await preview(seen.value, current.value),
 ];
@@ -112,15 +124,15 @@ export function editKey(kv, onChange) {
           lease !== null && h('p', {}, 'The key keeps its lease.'),
           parseJson(old) && !parseJson(value) && notice({level: 'warning',
             title: 'The new value is not JSON', advice: 'The old one was.'})],
-        run: async () => void await write(
-          [{key, seenRevision: modRevision, value, lease, keepsLease: lease !== null}]),
-      });
-      if (outcome === 'conflict') {
-        [seen] = (await readRange(keyRange(key), {})).kvs;
-        show(conflict, await conflictOf(kv, seen));
+      }, () => write([{key, seenRevision: modRevision, value, lease, keepsLease: lease !== null}]),
+      'Saved 1 key.');
+      if (outcome instanceof Conflict) {
+        // The user knows the new state only once it is shown.
+        const [current] = (await readRange(keyRange(key), {})).kvs;
+        show(conflict, await conflictOf(kv, current, outcome));
+        seen = current;
       }
-      if (outcome !== 'done') return false;
-      toast('Saved 1 key.');
+      if (outcome !== true) return false;
       onChange();
       return true;
     },

@@ -1,4 +1,5 @@
 // The changes of a key, the newest first, each with its difference from the one before.
+import {circumstances} from '../api/follow.js';
 import {decodedDiff, mayBeObject} from '../api/objects.js';
 import {readHistory} from '../api/reads.js';
 import {mayChange} from '../api/rights.js';
@@ -9,7 +10,7 @@ import {h, show} from '../widgets/dom.js';
 import {
   authorText, badge, button, emptyState, errorState, loading, timeText,
 } from '../widgets/parts.js';
-import {FIRST_LINES, difference} from './difference.js';
+import {difference} from './difference.js';
 import {changeButton} from './heading.js';
 import {confirmPutBack} from './put_back.js';
 
@@ -24,10 +25,11 @@ export class History {
   element = h('div.history-list');
   /** @type {Awaited<ReturnType<typeof readHistory>> | null} */
   found = null;
-  /** @type {Map<number, {lines: Line[] | null, shown: number}>} by revision; null: on its way */
+  /** @type {Map<number, {lines: Line[] | null}>} by revision; null: on its way */
   diffs = new Map();
   wanted = PAGE_CHANGES;
   readFor = 0;  // what `wanted` was at the last read
+  readUnder = '';  // the circumstances() of the last read
   /** @type {unknown} */
   error = null;
 
@@ -44,24 +46,27 @@ export class History {
 
   /** @param {number} [modRevision] of the key now; if that change is shown, nothing is read */
   async refresh(modRevision) {
-    if (modRevision && modRevision === this.found?.changes[0]?.modRevision) {
+    const {wanted} = this;
+    const now = circumstances();
+    const isValid = wanted === this.readFor && now === this.readUnder && !this.error;
+    const shown = isValid ? this.found?.changes[0] : undefined;
+    if (modRevision && modRevision === shown?.modRevision) {
       this.draw();
       return true;
     }
-    const {wanted} = this;
     try {
       // A deleted key has no mod revision. Its newest change tells whether anything is new.
-      const shown = this.found?.changes[0];
-      if (!modRevision && shown?.isDeletion && wanted === this.readFor && !this.error) {
+      if (!modRevision && shown?.isDeletion) {
         const {changes: [newest]} = await readHistory(this.key, 1, this.signal);
         if (newest?.modRevision === shown.modRevision) return true;
       }
       // The last change that is shown needs the one before it.
       const found = await readHistory(this.key, wanted + 1, this.signal);
       if (wanted !== this.wanted) return true;
-      const revisions = new Set(found.changes.map((change) => change.modRevision));
+      const revisions = new Set(
+        now === this.readUnder ? found.changes.map((change) => change.modRevision) : []);
       this.diffs = new Map([...this.diffs].filter(([revision]) => revisions.has(revision)));
-      Object.assign(this, {found, readFor: wanted, error: null});
+      Object.assign(this, {found, readFor: wanted, readUnder: now, error: null});
     } catch (error) {
       this.error = error;
     }
@@ -71,7 +76,7 @@ export class History {
 
   /** @param {number} revision  @param {string} old  @param {string} value */
   async compare(revision, old, value) {
-    const known = {lines: mayBeObject(value) ? null : diff(old, value), shown: FIRST_LINES};
+    const known = {lines: mayBeObject(value) ? null : diff(old, value)};
     this.diffs.set(revision, known);
     if (known.lines) return;
     known.lines = await decodedDiff(old, value);
@@ -94,10 +99,7 @@ export class History {
     if (known.lines.length === 0) {
       return h('p.muted', {}, value === '' ? 'The value is empty.' : 'The value stayed the same.');
     }
-    return difference(known.lines, known.shown, () => {
-      known.shown *= 10;
-      this.draw();
-    });
+    return difference(known.lines);
   }
 
   /** @param {Change} change  @param {number} at  @param {Change[]} all */
@@ -105,8 +107,10 @@ export class History {
     const {modRevision, isDeletion, version, value, origin} = change;
     const [what, level] = isDeletion ? ['Deleted', 'bad'] : version === 1 ? ['Created', 'good'] :
       [all[at + 1] ? 'Changed' : 'Oldest value', ''];
-    const putBack = () => confirmPutBack('key', this.key, modRevision, this.onChange);
-    return h('li', {},
+    // The oldest value outlasts the compaction of its revision, and can be read until it changed.
+    const putBack = () => confirmPutBack('key', this.key, modRevision, this.onChange,
+      Math.max(modRevision, all[at - 1].modRevision - 1));
+    return h('li', {'data-id': `${modRevision} ${version}`},
       h('div.change', {}, h('strong', {}, `Revision ${count(modRevision)}`), badge(what, level),
         h('span.muted.grow', {}, timeText(origin.time), ' · ', authorText(origin),
           !isDeletion && ` · ${size(value.length)}`),
@@ -121,10 +125,12 @@ export class History {
     const compacted = compactRevision > 0 && changes[changes.length - 1]?.version !== 1 &&
       h('p.muted', {}, `The history before revision ${count(compactRevision)} is compacted.`);
     if (changes.length === 0) return emptyState('undo', 'This key has no history', compacted);
-    const older = () => Object.assign(this, {wanted: this.wanted + PAGE_CHANGES}).refresh();
+    const {readFor} = this;
+    const older = () => Object.assign(this, {wanted: readFor + PAGE_CHANGES}).refresh();
+    const end = changes.length > readFor ? button('Show older changes', older) : compacted;
     return [
-      h('ol', {}, changes.slice(0, this.wanted).map((each, at) => this.item(each, at, changes))),
-      changes.length > this.wanted ? button('Show older changes', older) : compacted,
+      h('ol', {}, changes.slice(0, readFor).map((each, at) => this.item(each, at, changes))),
+      this.error ? errorState(this.error, () => this.refresh()) : end,
     ];
   }
 

@@ -7,11 +7,11 @@ import {readOrigins, revisionAt} from '../api/times.js';
 import {keyRange, prefixRange} from '../data/ranges.js';
 import {parseTime, printTime} from '../data/times.js';
 import {count, counted} from '../data/units.js';
-import {inform, openForm, toast} from '../widgets/dialog.js';
+import {inform, oneAtATime, openForm, toast} from '../widgets/dialog.js';
 import {h, show} from '../widgets/dom.js';
-import {PLAIN, badge, field, keyText, messageOf, notice, touched} from '../widgets/parts.js';
+import {PLAIN, badge, field, keyText, notice, touched} from '../widgets/parts.js';
 import {confirm} from './confirm.js';
-import {FIRST_LINES, difference} from './difference.js';
+import {difference} from './difference.js';
 
 /** @typedef {import('../data/bytes.js').Bytes} Bytes */
 /** @typedef {import('../api/put_back.js').Step} Step */
@@ -42,7 +42,7 @@ function detailsOf(kind, steps, goal, lines) {
   const forEver = steps.filter((step) => step.hasLostLease && step.lease === null).length;
   return [
     h('p', {}, `Going back to ${goal} ${summaryOf(steps)}.`),
-    lines.length > 0 && difference(lines, FIRST_LINES),
+    lines.length > 0 && difference(lines),
     kind === 'folder' && touched(steps.slice(0, KEYS_NAMED)
       .map((step) => [badge(...effectOf(step)), keyText(step.key)]), steps.length),
     forEver > 0 && notice({level: 'warning', title: `${counted(forEver, 'key')} will never expire`,
@@ -70,9 +70,10 @@ function reportResult(done, left) {
 /**
  * @param {'key' | 'folder'} kind  @param {Bytes} path  @param {number} revision
  * @param {() => unknown} onChange
+ * @param {number} readAt a later revision with the same state, since `revision` may be compacted
  */
-async function planAndConfirm(kind, path, revision, onChange) {
-  const plan = await planPutBack(kind === 'key' ? keyRange(path) : prefixRange(path), revision);
+async function planAndConfirm(kind, path, revision, onChange, readAt = revision) {
+  const plan = await planPutBack(kind === 'key' ? keyRange(path) : prefixRange(path), readAt);
   const time = (await readOrigins([revision]))[0]?.time;
   const goal = `revision ${count(revision)}${time ? ` of ${printTime(time)}` : ''}`;
   // People paste the time or the revision of a mistake, but that state includes the mistake.
@@ -118,11 +119,7 @@ async function planAndConfirm(kind, path, revision, onChange) {
   return isDone;
 }
 
-/** @type {typeof planAndConfirm} */
-export const confirmPutBack = (...all) => planAndConfirm(...all).catch((error) => {
-  toast(messageOf(error));
-  return false;
-});
+export const confirmPutBack = oneAtATime(planAndConfirm);
 
 /** @param {string} typed a revision or a time */
 async function revisionOf(typed) {

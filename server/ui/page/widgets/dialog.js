@@ -17,7 +17,8 @@ let toastTimer = 0;
  * @property {() => Promise<boolean | void>} submit An error or false keeps the dialog open.
  * @property {boolean} [isDangerous] The focus then begins on Cancel.
  * @property {() => boolean} [isPossible] False disables the button that submits.
- * @property {() => boolean} [hasUnsavedInput] Escape then leaves the dialog open.
+ * @property {() => boolean} [hasUnsavedInput] Escape then leaves the dialog open, and the browser
+ *   asks before it leaves the page.
  */
 
 /** @param {Label} label */
@@ -35,6 +36,31 @@ function showUntilClosed(dialog) {
   });
 }
 
+/**
+ * The first click of a double click has opened or closed a dialog. The second one was not meant
+ * for the button that is now under the pointer.
+ * @param {MouseEvent} event
+ */
+function ignoreSecondClick(event) {
+  if (event.detail < 2) return;
+  event.preventDefault();
+  event.stopPropagation();
+}
+
+let isAsking = false;
+
+/**
+ * A dialog that must read first leaves time for another click. That click does nothing.
+ * @template {unknown[]} Arguments  @param {(...all: Arguments) => Promise<unknown>} ask
+ * @returns {(...all: Arguments) => Promise<void>} which shows the errors of the reading
+ */
+export const oneAtATime = (ask) => async (...all) => {
+  if (isAsking) return;
+  isAsking = true;
+  await ask(...all).catch((error) => toast(messageOf(error)));
+  isAsking = false;
+};
+
 /** @param {Form} form  @returns {Promise<boolean>} true if it was submitted with success */
 export function openForm(
   {title, body, action, submit, isDangerous = false, isPossible = () => true, hasUnsavedInput}) {
@@ -42,8 +68,9 @@ export function openForm(
   const problem = h('p.problem', {role: 'alert'});
   const cancel = button('Cancel', () => dialog.close(), {autofocus: isDangerous});
   const accept = h('button', {class: isDangerous ? 'danger' : 'primary'});
-  const form = h('form', {}, heading, h('div.dialog-body', {}, body), problem,
-    h('div.dialog-foot', {}, cancel, accept));
+  const foot = h('div.dialog-foot', {}, cancel, accept);
+  foot.addEventListener('click', ignoreSecondClick, true);
+  const form = h('form', {}, heading, h('div.dialog-body', {}, body), problem, foot);
   const dialog = h('dialog.form', {}, form);
   const label = () => {
     show(heading, (dialog.ariaLabel = textOf(title)));
@@ -68,16 +95,20 @@ export function openForm(
     cancel.disabled = false;
     accept.removeAttribute('aria-busy');
   };
+  const hasWork = () => cancel.disabled || hasUnsavedInput?.();
   dialog.onkeydown = (event) => {
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
       event.preventDefault();
       form.requestSubmit();
-    } else if (event.key === 'Escape' && (cancel.disabled || hasUnsavedInput?.())) {
+    } else if (event.key === 'Escape' && hasWork()) {
       event.preventDefault();
       cancel.focus();
     }
   };
-  return showUntilClosed(dialog);
+  const open = new AbortController();
+  addEventListener('beforeunload', (event) => hasWork() && event.preventDefault(), open);
+  addEventListener('pagehide', () => open.abort(), open);
+  return showUntilClosed(dialog).finally(() => open.abort());
 }
 
 /**

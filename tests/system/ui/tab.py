@@ -1,6 +1,7 @@
 """A tab of Chromium, used as a person uses it: with the mouse and the keyboard."""
 
 import base64
+import contextlib
 import json
 import time
 
@@ -50,6 +51,7 @@ class Tab:
         self.expects_errors = False  # if so, an error in the browser's log is not a fault
         self.requests = []  # the URL and the body of each
         self.received_bytes = 0
+        self._held = []  # the ids of the requests whose responses are held back
         browser.listeners[self._session] = self._on_event
         for domain in ("Runtime", "Log", "Page", "Network"):
             self.send(f"{domain}.enable")
@@ -66,6 +68,8 @@ class Tab:
                 self.faults.append(event)
         elif name == "Network.requestWillBeSent":
             self.requests.append((event["request"]["url"], event["request"].get("postData")))
+        elif name == "Fetch.requestPaused":
+            self._held.append(event["requestId"])
         elif name == "Network.dataReceived":
             self.received_bytes += event["dataLength"]
 
@@ -82,6 +86,36 @@ class Tab:
         self.run("window.isOld = true")
         self.send("Page.reload")
         self.wait("a new page", lambda: self.run("!window.isOld"))
+
+    @contextlib.contextmanager
+    def holding_responses(self, path):
+        """Meanwhile the member serves these calls, but the page gets no response."""
+        self._held.clear()
+        self.send("Fetch.enable",
+                  patterns=[{"urlPattern": f"*/v3/{path}", "requestStage": "Response"}])
+        yield
+        self.send("Fetch.disable")
+
+    @contextlib.contextmanager
+    def losing_response(self, path):
+        """The member serves the first such call, and its response is lost."""
+        with self.holding_responses(path):
+            yield
+            self.wait(f"a response to {path}", lambda: self.run("1") and self._held)
+            self.send("Fetch.failRequest", requestId=self._held[0], errorReason="ConnectionReset")
+
+    def place_of(self, selector):
+        """The middle of the first such element."""
+        return self.wait(f"{selector} is there", lambda: self.each(selector, """(element) => {
+          const {x, y, width, height} = element.getBoundingClientRect();
+          return {x: x + width / 2, y: y + height / 2};
+        }"""))[0]
+
+    def mouse(self, place, *kinds, count=1):
+        """`count` is 2 for the second click of a double click."""
+        for kind in kinds or ("mousePressed", "mouseReleased"):
+            self.send("Input.dispatchMouseEvent", type=kind, button="left", clickCount=count,
+                      **place)
 
     def resize(self, width, height, scale=1):
         self.send("Emulation.setDeviceMetricsOverride", width=width, height=height,
@@ -136,9 +170,7 @@ class Tab:
             place = next(filter(None, self.each(selector, f"({AIM})({json.dumps(words)})")), None)
             if place is None:
                 return False
-            for kind in ("mousePressed", "mouseReleased"):
-                self.send("Input.dispatchMouseEvent", type=kind, button="left", clickCount=1,
-                          **place)
+            self.mouse(place)
             # The click may have begun to load another page.
             return self.wait("the page responds", lambda: [self.run("!window.isAiming")])[0]
         self.wait(f"{selector} with {words!r} takes a click", hits)

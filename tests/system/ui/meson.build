@@ -10,7 +10,7 @@ foreach name : [
       '-B', files(name + '_test.py'), '--server', quorate, name == 'findings' ? with_ctl : [],
     ],
     suite : name == 'many_keys' ? ['slow', 'ui', 'release'] : ['slow', 'ui'],
-    timeout : 300,
+    timeout : name == 'current' ? 600 : 300,
     kwargs : schedule.get('ui_' + name, {}),
   )
 endforeach

@@ -20,8 +20,8 @@ const ENTRIES_MAX = 10;
 const OPENED_MAX = 3;
 // A larger store is measured only when the user asks.
 const UNASKED_KEYS_MAX = 200_000;
-// An open page keeps the member measuring for 2% of the time at most.
-const REST_PER_MEASUREMENT = 50;
+// The rest grows with the store, so an open page makes the member read 1 MB a second on average.
+const BYTES_PER_REST_MS = 1000;
 const REST_MS_MIN = 2000;
 
 /** @returns {string} a text that changes whenever the figures may have changed */
@@ -94,13 +94,13 @@ export class SpaceCard {
 
   async keepTrue() {
     await refreshRights();
-    const {store, rights, beginMs, endMs} = this.last;
+    const {store, rights, endMs} = this.last;
     if (endMs === Infinity || this.stage !== 'measuring') return;
     if (rights !== rightsVersion()) {
       Object.assign(this, {stage: 'waiting', usage: null, error: null}).start(this.keys);
       return;
     }
-    const restMs = Math.max(REST_MS_MIN, (endMs - beginMs) * REST_PER_MEASUREMENT);
+    const restMs = Math.max(REST_MS_MIN, (pulse.overview?.bytesInUse ?? 0) / BYTES_PER_REST_MS);
     const isDue = this.keys <= UNASKED_KEYS_MAX && performance.now() >= endMs + restMs;
     if (isDue && store !== stateOfStore()) this.read();
     else this.draw();

@@ -1,7 +1,10 @@
 #include "common/dial/stream.h"
 
+#include <algorithm>
 #include <array>
+#include <linux/sockios.h>
 #include <optional>
+#include <sys/ioctl.h>
 #include <sys/un.h>
 #include <utility>
 
@@ -146,6 +149,7 @@ struct Stream::State : std::enable_shared_from_this<State> {
   std::string output;            // being written
   std::string_view output_rest;  // not yet encrypted or sent
   error_code write_error;        // of the last send; would_block if the socket is full
+  std::uint64_t sent_bytes = 0;  // to the socket
   TransferSlice read_slice;
   TransferSlice write_slice;
   bool is_writing = false;     // `written` is due
@@ -310,6 +314,7 @@ struct Stream::State : std::enable_shared_from_this<State> {
     if (error != asio::error::eof && error != asio::ssl::error::stream_truncated) {
       return fail(io_error("error reading from server", error, read_failure(error)));
     }
+    if (is_reset()) return fail(io_error("error writing to server", write_error));
     close();
     events.ended();
   }
@@ -336,6 +341,7 @@ struct Stream::State : std::enable_shared_from_this<State> {
       if (bytes.empty()) return;
       const auto size = socket.write_some(asio::buffer(bytes, write_slice.left()), write_error);
       write_slice.spend(size);
+      sent_bytes += size;
       if (tls) {
         records.unsent.erase(0, size);
       } else {
@@ -352,7 +358,11 @@ struct Stream::State : std::enable_shared_from_this<State> {
 
   [[nodiscard]] bool has_unsent() const { return !output_rest.empty() || !records.unsent.empty(); }
 
-  // A failure is also reported later, so that a read can first find the server's TLS alert.
+  // A write has found that the server closed the connection.
+  [[nodiscard]] bool is_reset() const {
+    return write_error == asio::error::broken_pipe || write_error == asio::error::connection_reset;
+  }
+
   void write_later() {
     auto go_on = [self = shared_from_this()](const error_code& error = {}) {
       if (self->is_closed) return;
@@ -369,6 +379,9 @@ struct Stream::State : std::enable_shared_from_this<State> {
 
   // A user that writes again from `written` goes on in the same event, until the slice is spent.
   void write_on() {
+    // The server may have said why, in a response or a TLS alert (RFC 9112 §9.5). The pending read
+    // finds those bytes, and then reports the failure.
+    if (is_reset()) return;
     if (write_error && write_error != asio::error::would_block) {
       return fail(io_error("error writing to server", write_error));
     }
@@ -422,6 +435,13 @@ void Stream::write(std::string& bytes) {
 void Stream::discard_unsent() {
   error_code ignored;
   state_->socket.set_option(asio::socket_base::linger{true, 0}, ignored);
+}
+
+std::uint64_t Stream::delivered_bytes() const {
+  int unacknowledged = 0;
+  ::ioctl(state_->socket.native_handle(), SIOCOUTQ, &unacknowledged);
+  const auto pending = static_cast<std::uint64_t>(unacknowledged);
+  return state_->sent_bytes - std::min(pending, state_->sent_bytes);
 }
 
 std::string Stream::protocol() const {

@@ -2,6 +2,7 @@
 // chooses the protocol: HTTP/2 for gRPC, HTTP/1.1 for plain HTTP paths and for peers.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -53,6 +54,9 @@ class Stream {
   // When the stream is destroyed, it resets the connection, and the kernel drops unsent bytes.
   void discard_unsent();
 
+  // How many bytes the other machine has acknowledged. On a slow link this grows long before
+  // `written`, and still afterwards, because the kernel buffers megabytes.
+  [[nodiscard]] std::uint64_t delivered_bytes() const;
   // The protocol that both sides chose in the TLS handshake; empty when they chose none.
   [[nodiscard]] std::string protocol() const;
   struct Step {

@@ -245,6 +245,10 @@ bool Call::may_have_left() const {
   return state_->may_have_left;
 }
 
+std::uint64_t Call::delivered_bytes() const {
+  return state_->connection == nullptr ? 0 : state_->connection->delivered_bytes();
+}
+
 Client::Client(EventLoop& loop, const Url& server, ClientOptions options)
     : Client{loop, origin_of(server), std::move(options)} {}
 

@@ -43,6 +43,8 @@ class Call {
   void write(std::string chunk);
   // False if no byte of the request can have reached the server yet.
   [[nodiscard]] bool may_have_left() const;
+  // Changes while the request's bytes arrive; see dial::Stream::delivered_bytes().
+  [[nodiscard]] std::uint64_t delivered_bytes() const;
 
   struct State;
 

@@ -48,6 +48,9 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
 
   [[nodiscard]] bool is_free() const { return stream_.has_value() && !opened_ && !parser_; }
   [[nodiscard]] bool is_in_handshake() const;
+  [[nodiscard]] std::uint64_t delivered_bytes() const {
+    return stream_ ? stream_->delivered_bytes() : 0;
+  }
 
  private:
   void on_opened();

@@ -133,6 +133,7 @@ Status Client::list(const ListQuery& query, FunctionRef<bool(Page)> take) {
     if ((!is_empty && !take(std::move(*page))) || next.empty()) return {};
     if (!tokens.insert(next).second) return repeated_page();
     fields["continuation-token"] = next;
+    fields.erase("start-after");  // S3Proxy refuses it beside a token
   }
 }
 

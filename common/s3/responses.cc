@@ -84,20 +84,46 @@ bool is_transient(int status, const std::string& code) {
          code.find("Throttl") != code.npos;
 }
 
+// Nothing unless the store rejects the credentials.
+std::optional<std::string> fault_of_credentials(int status, const std::string& code,
+                                                const Asked& asked) {
+  const bool is_of_token = code == "InvalidToken" || code == "ExpiredToken" ||
+                           code == "InvalidTokenId" || code == "TokenRefreshRequired";
+  if (!is_of_token && code != "InvalidAccessKeyId" && code != "SignatureDoesNotMatch" &&
+      status != 401) {
+    return std::nullopt;
+  }
+  if (asked.has_temporary_credentials) return "the temporary credentials";
+  if (is_of_token && asked.has_session_token) {
+    return "the session token: renew or remove AWS_SESSION_TOKEN, or aws_session_token in the "
+           "credentials file";
+  }
+  return std::string{
+             "the access keys: check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the "
+             "credentials file"} +
+         (is_of_token ? "; temporary keys also need AWS_SESSION_TOKEN" : "");
+}
+
+// For a redirect, or a signature that names the wrong region.
+std::string fault_of_place(const http::ResponseHead& head, std::string region, const Asked& asked) {
+  if (const std::string named = word_of(head.find("x-amz-bucket-region")); !named.empty()) {
+    region = named;
+  }
+  if (region.empty()) return "the bucket is elsewhere: check AWS_REGION and AWS_ENDPOINT_URL";
+  if (region != asked.region) return "the bucket is in another region: set AWS_REGION=" + region;
+  return head.status / 100 == 3
+             ? "the region is right, but the bucket is at another endpoint: check AWS_ENDPOINT_URL"
+             : "the region is right, but the signature is malformed: check AWS_ACCESS_KEY_ID";
+}
+
 // Our own words for a refusal that is about neither the clock nor the region.
 Error meaning_of(int status, const std::string& code, const std::string& message,
                  const Asked& asked) {
   const auto has = [](const std::string& text, const char* part) {
     return text.find(part) != text.npos;
   };
-  if (code == "InvalidAccessKeyId" || code == "SignatureDoesNotMatch" || code == "InvalidToken" ||
-      code == "ExpiredToken" || code == "InvalidTokenId" || code == "TokenRefreshRequired" ||
-      status == 401) {
-    return {Code::unauthenticated,
-            asked.has_temporary_credentials
-                ? "the object storage rejects the temporary credentials"
-                : "the object storage rejects the access keys: check AWS_ACCESS_KEY_ID and "
-                  "AWS_SECRET_ACCESS_KEY, or the credentials file"};
+  if (const auto fault = fault_of_credentials(status, code, asked)) {
+    return {Code::unauthenticated, "the object storage rejects " + *fault};
   }
   if (code == "NoSuchBucket") {
     return {Code::failed_precondition,
@@ -106,7 +132,9 @@ Error meaning_of(int status, const std::string& code, const std::string& message
   if (code == "NoSuchKey" || code == "NotFound")
     return {Code::not_found, "there is no such object"};
   if (code == "NoSuchUpload") return {Code::not_found, "the multipart upload is gone"};
-  if (status == 404 && code.empty()) {
+  // MinIO's console names its other port.
+  if (((status == 400 || status == 404 || status == 405) && code.empty()) ||
+      has(message, "API port")) {
     return {Code::failed_precondition,
             "the endpoint does not respond like S3: check AWS_ENDPOINT_URL"};
   }
@@ -132,8 +160,11 @@ Error meaning_of(int status, const std::string& code, const std::string& message
             "the object storage denies access: check the permissions, and whether the bucket's "
             "policy demands AWS_S3_SSE"};
   }
+  const bool is_of_encryption =
+      asked.has_encryption && (has(code, "kms") || has(code, "KMS") || has(message, "ncrypt"));
   return {status == 501 ? Code::unimplemented : Code::failed_precondition,
-          "the object storage refuses the request"};
+          is_of_encryption ? "the object storage refuses the request: check AWS_S3_SSE"
+                           : "the object storage refuses the request"};
 }
 
 }  // namespace
@@ -249,11 +280,8 @@ std::optional<Error> refusal_of(const http::Response& response, const Asked& ask
     error = {Code::failed_precondition,
              skew_of(response.head, now).value_or("this machine's clock is wrong: set it")};
   } else if (status / 100 == 3 || code == "AuthorizationHeaderMalformed") {
-    std::string region = word_of(response.head.find("x-amz-bucket-region"));
-    if (region.empty()) region = word_of(tree.get("Error.Region", ""));
     error = {Code::failed_precondition,
-             region.empty() ? "the bucket is elsewhere: check AWS_REGION and AWS_ENDPOINT_URL"
-                            : "the bucket is in another region: set AWS_REGION=" + region};
+             fault_of_place(response.head, word_of(tree.get("Error.Region", "")), asked)};
   }
   const std::string own = fmt::format("{}{}{}{}{}", status, code.empty() ? "" : " ", code,
                                       message.empty() ? "" : ": ", message);

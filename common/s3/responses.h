@@ -57,7 +57,10 @@ struct Asked {
   std::string bucket;
   std::string key{};
   std::vector<std::string> secrets{};
-  bool has_temporary_credentials = false;
+  bool has_temporary_credentials = false;  // from an issuer
+  bool has_session_token = false;
+  bool has_encryption = false;  // at the server's side
+  std::string region{};
 };
 
 // Nothing if the store has done what it was asked. An error ends with the store's own status, code

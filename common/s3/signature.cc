@@ -1,5 +1,6 @@
 #include "common/s3/signature.h"
 
+#include <absl/strings/escaping.h>
 #include <array>
 #include <vector>
 
@@ -27,6 +28,17 @@ Digest keyed_hash(const auto& key, std::string_view text) {
               reinterpret_cast<const unsigned char*>(text.data()), text.size(), mac.data(),
               nullptr) != nullptr);
   return mac;
+}
+
+std::string base64_of(const auto& digest) {
+  return absl::Base64Escape({reinterpret_cast<const char*>(digest.data()), digest.size()});
+}
+
+Digest sha256_of(std::string_view bytes) {
+  Digest digest{};
+  ENSURE(EVP_Digest(bytes.data(), bytes.size(), digest.data(), nullptr, EVP_sha256(), nullptr) ==
+         1);
+  return digest;
 }
 
 // Empty if OpenSSL is set up without MD5.
@@ -83,17 +95,19 @@ http::Request sign(Unsigned request, const Settings& settings, Clock::Wall time)
 }
 
 std::string sha256_hex(std::string_view bytes) {
-  Digest digest{};
-  ENSURE(EVP_Digest(bytes.data(), bytes.size(), digest.data(), nullptr, EVP_sha256(), nullptr) ==
-         1);
-  return hex_of(digest);
+  return hex_of(sha256_of(bytes));
+}
+
+std::string sha256_base64(std::string_view bytes) {
+  return base64_of(sha256_of(bytes));
+}
+
+bool has_md5() {
+  return !md5_of({}).empty();
 }
 
 std::string md5_base64(std::string_view bytes) {
-  const auto digest = md5_of(bytes);
-  std::array<unsigned char, 25> text{};
-  const int size = EVP_EncodeBlock(text.data(), digest.data(), static_cast<int>(digest.size()));
-  return {text.begin(), text.begin() + size};
+  return base64_of(md5_of(bytes));
 }
 
 std::string md5_hex(std::string_view bytes) {

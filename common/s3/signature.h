@@ -23,8 +23,12 @@ struct Unsigned {
 [[nodiscard]] http::Request sign(Unsigned request, const Settings& settings, Clock::Wall time);
 
 [[nodiscard]] std::string sha256_hex(std::string_view bytes);
-// For the header Content-MD5, which a bucket with object locks demands.
+// For the header Content-MD5. A bucket with Object Lock demands it, or another checksum. Empty if
+// OpenSSL is set up without MD5, as in FIPS mode.
 [[nodiscard]] std::string md5_base64(std::string_view bytes);
+// For the header x-amz-checksum-sha256, which then takes its place.
+[[nodiscard]] std::string sha256_base64(std::string_view bytes);
+[[nodiscard]] bool has_md5();
 // The ETag that most stores give an object with these bytes, without quotes.
 [[nodiscard]] std::string md5_hex(std::string_view bytes);
 

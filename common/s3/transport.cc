@@ -28,8 +28,12 @@ Unsigned unsigned_of(const Request& request) {
   const auto policy = request.body.size() > kSendBytes ? std::launch::async : std::launch::deferred;
   auto md5 = std::async(policy, md5_base64, request.body);
   head.body_sha256 = sha256_hex(request.body);
-  if (std::string digest = md5.get(); !request.body.empty() && !digest.empty()) {
+  std::string digest = md5.get();
+  if (request.body.empty()) return head;
+  if (!digest.empty()) {
     head.headers["content-md5"] = std::move(digest);
+  } else if (request.method == "PUT") {  // at the end of an upload, it would mean the whole object
+    head.headers["x-amz-checksum-sha256"] = sha256_base64(request.body);
   }
   return head;
 }
@@ -90,17 +94,25 @@ Result<http::Response> Transport::attempt(const Request& request, Unsigned head,
   whole.path = request.key.empty() && !address->path.empty() ? address->path
                                                              : address->path + '/' + request.key;
   whole.headers.insert(request.headers.begin(), request.headers.end());
-  if (request.creates_object) whole.headers.merge(settings->encryption);
+  const bool has_encryption = request.creates_object && !settings->encryption.empty();
+  if (has_encryption) whole.headers.merge(settings->encryption);
   auto response = ask({"the object storage at " + address->host,
                        {address->server, address->host, {}, {}, {}},
-                       settings->ca_file},
+                       settings->ca_file,
+                       settings->endpoint ? "AWS_ENDPOINT_URL" : "AWS_REGION and AWS_ENDPOINT_URL"},
                       sign(std::move(whole), *settings, SystemClock{}.wall()), request, taken);
   if (!response) return response;
   const Clock::Wall now = SystemClock{}.wall();
   if (!request.take && request.method == "GET") skew_ = skew_of(response->head, now);
-  auto refusal = refusal_of(
-      *response, {bucket_, request.key, {keys.id, keys.secret, keys.token}, issuer.has_value()},
-      now);
+  auto refusal = refusal_of(*response,
+                            {.bucket = bucket_,
+                             .key = request.key,
+                             .secrets = {keys.id, keys.secret, keys.token},
+                             .has_temporary_credentials = issuer.has_value(),
+                             .has_session_token = !keys.token.empty(),
+                             .has_encryption = has_encryption,
+                             .region = settings->region},
+                            now);
   if (!refusal && request.check) {
     if (const Status checked = request.check(*response); !checked) refusal = checked.error();
   }
@@ -120,7 +132,7 @@ Result<Issued> Transport::fetch_credentials(const Issuer& issuer, const std::str
   const http::Request request = request_to(issuer, *token);
   Status taken;
   const auto response =
-      ask({name_of(issuer), issuer.address, ca_file, issuer.is_sts()}, request,
+      ask({name_of(issuer), issuer.address, ca_file, {}, issuer.is_sts()}, request,
           {.method = request.method, .body = request.body, .deadline = deadline}, taken);
   if (!response) return response.error();
   return parse_issued(issuer, *token, *response, SystemClock{}.wall());
@@ -173,8 +185,14 @@ Result<http::Response> Transport::ask(const Target& target, http::Request head,
                      " does not speak TLS: for plain HTTP, begin its endpoint in AWS_ENDPOINT_URL "
                      "or endpoint_url with http://"};
   }
-  return Error{Code::unavailable,
-               target.name + " is unreachable" + way + ": " + response.error().message};
+  const ConnectFailure failure = response.error().connect_failure;
+  const bool is_absent = failure == ConnectFailure::lookup || failure == ConnectFailure::refused;
+  const std::string setting = failure == ConnectFailure::untrusted ? "AWS_CA_BUNDLE"
+                              : is_absent && !proxy                ? target.setting
+                                                                   : "";
+  return Error{Code::unavailable, target.name + " is unreachable" + way + ": " +
+                                      response.error().message +
+                                      (setting.empty() ? "" : "; check " + setting)};
 }
 
 Result<http::Response> Transport::exchange(http::Request head, const Request& request,
@@ -203,10 +221,7 @@ Result<http::Response> Transport::exchange(http::Request head, const Request& re
     }
     moved_at = steady_clock::now();
   };
-  const auto on_written = [&] {
-    moved_at = steady_clock::now();
-    call->write(next_chunk());
-  };
+  const auto on_written = [&] { call->write(next_chunk()); };
   const auto finish = [&](const Status& status) { end = end.value_or(status); };
   ENSURE(client_.has_value());
   call = client_->start(std::move(head),
@@ -215,8 +230,11 @@ Result<http::Response> Transport::exchange(http::Request head, const Request& re
                          .ended = [&] { finish({}); },
                          .failed = [&](const Error& error) { finish(error); },
                          .written = on_written});
+  std::uint64_t delivered = 0;
   const auto is_late = [&] {
     const auto now = steady_clock::now();
+    const std::uint64_t before = std::exchange(delivered, call->delivered_bytes());
+    if (delivered != before) moved_at = now;
     return now - moved_at > options_.silence_max || (request.deadline && now > *request.deadline);
   };
   if (!wait_until([&] { return end || is_late(); })) return cancelled();

@@ -61,6 +61,7 @@ class Transport {
     std::string name;  // for messages
     http::WebAddress address;
     std::string ca_file;
+    std::string setting;  // the variables that choose the address; for messages
     bool may_use_proxy = true;
   };
 

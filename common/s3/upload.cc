@@ -59,9 +59,12 @@ Status Upload::send_part() {
       return id_.empty() ? Error{Code::unavailable, "the object storage did not start the upload"}
                          : Status{};
     };
+    Fields headers;
+    if (!has_md5()) headers["x-amz-checksum-algorithm"] = "SHA256";
     const auto begun = transport.send({.method = "POST",
                                        .key = key_,
                                        .query = {{"uploads", ""}},
+                                       .headers = headers,
                                        .check = take_id,
                                        .creates_object = true});
     if (!begun) return begun.error();
@@ -80,7 +83,10 @@ Status Upload::send_part() {
   if (!sent) return sent.error();
   ++part_count_;
   const std::string_view tag = sent->head.find("etag");
-  parts_ += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", number, tag);
+  const std::string checksum =
+      has_md5() ? "" : "<ChecksumSHA256>" + sha256_base64(part_) + "</ChecksumSHA256>";
+  parts_ += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag>{}</Part>", number, tag,
+                        checksum);
   digests_ += digest_in(tag);
   part_.clear();
   return {};

@@ -148,6 +148,7 @@ class _Relay(http.server.BaseHTTPRequestHandler):
         proxy = self.server
         body = self.rfile.read(int(self.headers.get("content-length", 0)))
         proxy.requests.append((self.command, self.path))
+        proxy.heads.append((self.command, self.headers))
         fault = proxy.fault(self.command, self.path)
         if fault == "drop":
             self.close_connection = True
@@ -188,7 +189,7 @@ class Proxy(http.server.ThreadingHTTPServer):
             self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.store = store
         self.url = f"http://127.0.0.1:{self.server_port}"
-        self.requests = []
+        self.requests, self.heads = [], []
         self.fault = lambda method, path: None
         self.skew_seconds = 0
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()

@@ -88,6 +88,7 @@ process_tests = {
   'backup/bucket_clock' : {'args' : with_ctl, 'timeout' : 300, 'suite' : ['slow', 'release']},
   'backup/bucket_commands' : {'args' : with_ctl},
   'backup/bucket_disk' : {'args' : with_ctl, 'timeout' : 180},
+  'backup/bucket_links' : {'args' : with_ctl, 'timeout' : 180},
   'backup/bucket_loss' : {'args' : with_ctl, 'timeout' : 180},
   'backup/bucket_repair' : {'args' : with_ctl, 'timeout' : 300},
   'backup/bucket_restore' : {'args' : with_ctl, 'timeout' : 300, 'suite' : ['slow', 'release']},

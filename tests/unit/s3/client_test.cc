@@ -236,6 +236,14 @@ TEST_CASE("temporary credentials are reused, and replaced once the store rejects
   CHECK(agent.requests().size() == 3);
 }
 
+TEST_CASE("only the first request of a listing says where it starts") {
+  Bucket bucket{{listing("b", "token"), listing("c", "")}};
+  CHECK(bucket.client.list({"", "a"}, [](const s3::Page&) { return true; }).has_value());
+  CHECK(has(bucket.server.requests().at(0), "start-after=a"));
+  CHECK(has(bucket.server.requests().at(1), "continuation-token=token"));
+  CHECK(!has(bucket.server.requests().at(1), "start-after"));
+}
+
 TEST_CASE("a request ends at its deadline, although the server may still respond") {
   const Listener silent{"127.0.0.1"};
   s3::Transport transport{

@@ -55,6 +55,26 @@ TEST_CASE("a refusal has our meaning, and the store's code and message") {
   }
 }
 
+TEST_CASE("a refusal names the setting at fault, and none that is right") {
+  const auto advice = [](int status, const std::string& code, const std::string& region,
+                         bool has_session_token = false) {
+    const s3::Asked asked{
+        .bucket = "b", .has_session_token = has_session_token, .region = "eu-west-1"};
+    const http::Response response{{status, {{"x-amz-bucket-region", region}}},
+                                  code.empty() ? "<html>" : error_xml(code)};
+    return s3::refusal_of(response, asked, {}).value().message;
+  };
+  CHECK(has(advice(301, "PermanentRedirect", "us-east-2"), "set AWS_REGION=us-east-2"));
+  CHECK(has(advice(301, "PermanentRedirect", "eu-west-1"), "check AWS_ENDPOINT_URL"));
+  CHECK(!has(advice(301, "PermanentRedirect", "eu-west-1"), "AWS_REGION"));
+  CHECK(has(advice(400, "AuthorizationHeaderMalformed", "eu-west-1"), "AWS_ACCESS_KEY_ID"));
+  CHECK(has(advice(400, "ExpiredToken", "", true), "renew or remove AWS_SESSION_TOKEN"));
+  CHECK(!has(advice(400, "ExpiredToken", "", true), "AWS_ACCESS_KEY_ID"));
+  CHECK(has(advice(403, "InvalidTokenId", ""), "also need AWS_SESSION_TOKEN"));
+  CHECK(!has(advice(403, "SignatureDoesNotMatch", "", true), "AWS_SESSION_TOKEN"));
+  for (const int status : {400, 404, 405}) CHECK(has(advice(status, "", ""), "AWS_ENDPOINT_URL"));
+}
+
 TEST_CASE("a refusal quotes no secret, no control character and no object's name") {
   const auto quoted = [](const std::string& message) {
     const std::string text = refusal(400, "C", message).message;

@@ -23,6 +23,7 @@ PARTS: dict[str, tuple[Callable[[Subject], Findings], str]] = {
     "metrics": (metrics.check, "the names, types and labels of the metrics"),
     "fields": (fields.check, "the fields of JSON output and of protobuf messages"),
     "callgrind": (instructions.check, "the instructions that each chief request takes"),
+    "counts": (under_load.check_counts, "the bytes, syncs and round trips of each feature"),
     "examples": (old_tests.check_examples, "the previous manual's examples"),
     "upgrade": (under_load.check_upgrade, "a rolling upgrade and a rollback, in the soak test"),
     "tests": (old_tests.check_tests, "the previous release's command line and process tests"),

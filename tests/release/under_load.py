@@ -1,16 +1,19 @@
-"""The parts that load both releases: the soak test, the benchmark and the overload test."""
+"""The parts that load both releases: the soak test, the benchmarks and the overload test."""
 
+import json
 import re
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from release.findings import Findings, skipped
-from release.subject import SKIP_STATUS, Subject, run_logged
+from release.subject import LOGS, SKIP_STATUS, Subject, run_logged
 from release.trees import CTL, ROOT, SERVER, CannotRun
 
 SEED = "1"
 ROUNDS = ("upgrade", "full_rollback")
 SLOWER_FACTOR = 1.2  # smaller gaps occur between two runs of one program
+COUNT_GROWTH_MAX = 1.5  # ticks and pipelined calls make the counts vary
 OVERLOAD_TEST = "tests/stress/overload/run.py"
 
 
@@ -59,6 +62,24 @@ def check_bench(subject: Subject) -> Findings:
         raise CannotRun(f"the benchmark has failed: {done.failure()}")
     print(*(line for line in done.lines if not re.match(r" *\d+ s  (?!done)", line)), sep="\n")
     return compare_rows(done.lines)
+
+
+def compare_breadth(rows: Sequence[Mapping[str, Any]]) -> Findings:
+    return Findings(f"{len(rows)} rows", {
+        f"{row['title']}: {name}": f"{row['cost'][name]:g} instead of "
+                                   f"{row['reference_cost'][name]:g}"
+        for row in rows for name, ratio in row["ratios"].items() if ratio >= COUNT_GROWTH_MAX})
+
+
+def check_counts(subject: Subject) -> Findings:
+    results = LOGS / "counts.json"
+    done = run_logged("counts", ROOT / "scripts/bench", "--breadth", "--runs", "0", "--seed", SEED,
+                      "--json", results, "--baseline", subject.old.program(SERVER),
+                      "--quorate", subject.new.program(SERVER),
+                      "--quoratectl", subject.new.program(CTL))
+    if done.status != 0:
+        raise CannotRun(f"the benchmark has failed: {done.failure()}")
+    return compare_breadth(json.loads(results.read_text(encoding="utf-8")))
 
 
 def check_overload(subject: Subject) -> Findings:

@@ -16,7 +16,7 @@ from release.metrics import metrics_in
 from release.old_tests import reword
 from release.pages import with_later_steps
 from release.trees import ROOT
-from release.under_load import compare_rows
+from release.under_load import compare_breadth, compare_rows
 from support.page import Page
 
 
@@ -122,6 +122,12 @@ class Inventories(unittest.TestCase):
         found = compare_counts({"put": 33_800, "read": 1000, "list": 1000},
                                {"put": 36_700, "read": 1049, "list": 500})
         self.assertEqual(set(found.differences), {"put"})
+
+    def test_half_as_many_bytes_or_syncs_again_differ(self):
+        costs = {"kilobytes": 1, "syncs": 9}
+        found = compare_breadth([{"title": "diff", "cost": costs, "reference_cost": costs,
+                                  "ratios": {"kilobytes": 1.49, "syncs": 1.5}}])
+        self.assertEqual(set(found.differences), {"diff: syncs"})
 
 
 def failing(*cases):

@@ -1,0 +1,1 @@
+"""Times each call and each command through every interface; see docs/performance.md."""

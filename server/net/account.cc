@@ -108,6 +108,11 @@ void Holder::closed() {
   shed_ = nullptr;
 }
 
+void Holder::set_authenticated(std::string_view user) {
+  if (user_.empty()) user_ = user;
+  set_authenticated();
+}
+
 void Holder::works() {
   work_time_.store(account_->now(), std::memory_order_relaxed);
 }
@@ -218,6 +223,14 @@ void Account::end_turn(std::chrono::nanoseconds time) {
   } else {
     const auto cheap = [](const Holder& it) { return is_cheap_to_close(it) ? it.total() : 0; };
     shed(Shed::connection, excess + headroom_after_closing(margin_), cheap, rank_near_limit);
+  }
+}
+
+void Account::visit_connections(
+    const std::function<void(std::string_view user, std::string_view address)>& visit) const {
+  const std::scoped_lock lock{mutex_};
+  for (const Holder& holder : holders_) {
+    if (holder.shed_) visit(holder.user_, holder.address_);
   }
 }
 

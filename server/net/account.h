@@ -58,6 +58,9 @@ class Account final : public Balance {
     std::string_view last_reason{};
   };
   [[nodiscard]] const Closed& closed() const { return closed_; }  // since the start
+  // Visits each open connection. Its user is empty if none has logged in.
+  void visit_connections(
+      const std::function<void(std::string_view user, std::string_view address)>& visit) const;
   void dump(std::ostream& out) const;
 
  private:

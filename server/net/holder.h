@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include <boost/intrusive/list.hpp>
 #include <boost/smart_ptr/intrusive_ptr.hpp>
@@ -100,6 +101,8 @@ class Holder final : public Balance,
   }
 
   void set_authenticated() { is_authenticated_ = true; }
+  // Also names the connection's user, which is the first one to log in. Thread: main.
+  void set_authenticated(std::string_view user);
   [[nodiscard]] bool is_authenticated() const { return is_authenticated_; }
   // True while the unsent output is that of watches, apart from small responses.
   void set_only_watching(bool is_so) { is_only_watching_.store(is_so, std::memory_order_relaxed); }
@@ -119,6 +122,7 @@ class Holder final : public Balance,
   std::atomic<std::size_t> small_ahead_ = 0;
   std::atomic<bool> is_authenticated_ = false;
   std::atomic<bool> is_only_watching_ = false;
+  std::string user_;  // Thread: main
 };
 using HolderPtr = boost::intrusive_ptr<Holder>;
 

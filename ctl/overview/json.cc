@@ -85,12 +85,14 @@ json::Object method_json(json::Object out, const MethodLoad& method) {
       .add("p99_seconds", method.latency(0.99));
 }
 
-std::vector<json::Object> busiest_json(const char* what,
+std::vector<json::Object> busiest_json(std::string_view what,
                                        const std::map<std::string, KeyLoad>& names) {
   std::vector<json::Object> list;
   for (const auto& [name, use] : ranked(names)) {
     list.push_back(ascii_object().add_bytes(what, name));
     list.back().add("reads_per_second", use.reads).add("writes_per_second", use.writes);
+    if (what != "client") continue;
+    list.back().add("watches", use.watches).add("connections", use.connections);
   }
   return list;
 }

@@ -75,6 +75,10 @@ bool Load::add(const quoratepb::ActivityResponse& before,
   }
   add_busiest(after.prefixes(), prefixes);
   add_busiest(after.clients(), clients);
+  for (const quoratepb::OpenByClient& each : after.open()) {
+    clients[each.name()].watches += each.watches();
+    clients[each.name()].connections += each.connections();
+  }
   return true;
 }
 
@@ -128,6 +132,26 @@ std::vector<std::pair<std::string, KeyLoad>> ranked(const std::map<std::string, 
   std::vector<std::pair<std::string, KeyLoad>> list{names.begin(), names.end()};
   std::ranges::stable_sort(list, std::greater{},
                            [](const auto& each) { return each.second.reads + each.second.writes; });
+  return list;
+}
+
+std::vector<std::pair<std::string, KeyLoad>> ranked_by_share(
+    const std::map<std::string, KeyLoad>& clients) {
+  // The sums begin above zero, so that the only watch or connection is not a large share.
+  KeyLoad sum{.reads = 1, .watches = 100, .connections = 100};
+  for (const auto& [name, client] : clients) {
+    sum.reads += client.reads;
+    sum.writes += client.writes;
+    sum.watches += client.watches;
+    sum.connections += client.connections;
+  }
+  auto list = ranked(clients);
+  std::ranges::stable_sort(list, std::greater{}, [&sum](const auto& each) {
+    const KeyLoad& client = each.second;
+    return (client.reads + client.writes) / (sum.reads + sum.writes) +
+           static_cast<double>(client.watches) / static_cast<double>(sum.watches) +
+           static_cast<double>(client.connections) / static_cast<double>(sum.connections);
+  });
   return list;
 }
 

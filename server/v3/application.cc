@@ -49,7 +49,7 @@ void note_credentials(const Services& services, const net::RequestHead& head, ne
   const auto who = caller_of(services, is_grpc(head)           ? grpc_context_of(head)
                                        : plain::is_route(head) ? plain::call_context_of(head)
                                                                : gateway_context(head));
-  if (who && !who->is_nobody()) holder.set_authenticated();
+  if (who && !who->is_nobody()) holder.set_authenticated(who->username);
 }
 
 // The console can tell why a member does not get ready.

@@ -137,7 +137,8 @@ class TopCommand final : public v3::ClientCommand {
              .summary = "Show requests, latency and the busiest prefixes and clients, live",
              .description =
                  "Shows the requests that the endpoints serve, their latency, and the busiest\n"
-                 "prefixes and clients. On a terminal it redraws the screen until you press q.\n"
+                 "prefixes and clients. For a client, it counts all calls, and shows the open\n"
+                 "watches and connections. On a terminal it redraws the screen until you press q.\n"
                  "If the output is a pipe, it prints one sample after another.",
              .examples = "  quoratectl top\n"
                          "  quoratectl top --cluster --interval=5s\n"

@@ -37,11 +37,10 @@ Lines methods_section(const Load& load, const Style& style) {
   return lines;
 }
 
-Lines busiest_section(const char* title, const std::map<std::string, KeyLoad>& names,
-                      const Style& style) {
+Lines prefixes_section(const std::map<std::string, KeyLoad>& names, const Style& style) {
   if (names.empty()) return {};
-  Lines lines{style.paint(Ink::dim,
-                          fmt::format("{}{:>12}{:>10}", name_cell(title), "READS/S", "WRITES/S"))};
+  Lines lines{style.paint(
+      Ink::dim, fmt::format("{}{:>12}{:>10}", name_cell("PREFIX"), "READS/S", "WRITES/S"))};
   const auto list = ranked(names);
   const double most = list.front().second.reads + list.front().second.writes;
   for (const auto& [bytes, use] : list) {
@@ -52,6 +51,19 @@ Lines busiest_section(const char* title, const std::map<std::string, KeyLoad>& n
                                    style.bar(use.writes / most, use.reads / most, kTopBarColumns));
     line.erase(line.find_last_not_of(' ') + 1);
     lines.push_back(std::move(line));
+  }
+  return lines;
+}
+
+Lines clients_section(const std::map<std::string, KeyLoad>& clients, const Style& style) {
+  if (clients.empty()) return {};
+  Lines lines{style.paint(Ink::dim, fmt::format("{}{:>12}{:>10}{:>9}{:>13}", name_cell("CLIENT"),
+                                                "READS/S", "WRITES/S", "WATCHES", "CONNECTIONS"))};
+  for (const auto& [name, use] : ranked_by_share(clients)) {
+    lines.push_back(fmt::format("{}{:>12}{:>10}{:>9}{:>13}", name_cell(name), rate_text(use.reads),
+                                rate_text(use.writes),
+                                count_text(static_cast<std::int64_t>(use.watches)),
+                                count_text(static_cast<std::int64_t>(use.connections))));
   }
   return lines;
 }
@@ -84,9 +96,7 @@ Lines remarks_of(const Load& load, const Style& style) {
     if (total.requests > 0 && total.latencies.empty()) {
       remark("  It reports latencies only with --metrics=extensive.");
     }
-  } else if (load.clients.empty() &&
-             (load.methods.contains("Range") || load.methods.contains("Put") ||
-              load.methods.contains("Txn"))) {
+  } else if (load.clients.empty() && !load.endpoints.empty()) {
     remark("  With authentication, only root sees the busiest prefixes and clients.");
   }
   return lines;
@@ -96,11 +106,9 @@ Lines remarks_of(const Load& load, const Style& style) {
 
 Lines top_lines(const Load& load, const std::string& clock, std::size_t lines_max,
                 const Style& style) {
-  Style in_words = style;
-  in_words.is_hex = false;
-  std::array<Lines, 4> sections{
-      methods_section(load, style), busiest_section("PREFIX", load.prefixes, style),
-      busiest_section("CLIENT", load.clients, in_words), remarks_of(load, style)};
+  std::array<Lines, 4> sections{methods_section(load, style),
+                                prefixes_section(load.prefixes, style),
+                                clients_section(load.clients, style), remarks_of(load, style)};
   const auto height = [&] {
     std::size_t sum = 1;
     for (const Lines& section : sections) sum += section.empty() ? 0 : section.size() + 1;

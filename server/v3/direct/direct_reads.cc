@@ -72,6 +72,11 @@ class DirectReads::Request final : public HeldRequest {
                     std::string{head().headers->find("client-api-version")}, *std::move(message),
                     query_of(request), begun_};
     if (read.context.version == ClientVersion::invalid) return std::nullopt;
+    if (!read.context.token.empty() || !read.context.common_name.empty()) {
+      if (net::Holder& holder = exchange().holder(); !holder.is_authenticated()) {
+        read.unidentified = &holder;
+      }
+    }
     return read;
   }
 

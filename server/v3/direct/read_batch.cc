@@ -27,6 +27,9 @@ void permit_reads(const Services& services, ReadBatch& batch) {
   if (!access.is_on()) return;
   for (DirectRead& read : batch.reads) {
     const auto who = caller_of(services, read.context);
+    if (read.unidentified != nullptr && who && !who->is_nobody()) {
+      read.unidentified->set_authenticated(who->username);
+    }
     read.is_declined =
         !who || !access.authorizer().range(*who, read.query.key, read.query.range_end);
   }

@@ -28,6 +28,7 @@ struct DirectRead {
   std::optional<Code> end{};  // nothing if the read has taken the ordinary way
   std::size_t response_bytes = 0;
   std::int64_t response_count = 0;
+  net::HolderPtr unidentified{};  // its connection, if that has credentials but no user yet
 };
 
 // The reads of one turn of a connection thread. Thread: the one that it was last posted to.

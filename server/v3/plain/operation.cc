@@ -143,7 +143,7 @@ void Operation::on_held(bool is_held) {
   if (!is_held || !basic_ || holder.is_authenticated()) return;
   check_password(services(), *basic_,
                  [holder = net::HolderPtr{&holder}](const Result<auth::Identity>& who) {
-                   if (who && !who->is_nobody()) holder->set_authenticated();
+                   if (who && !who->is_nobody()) holder->set_authenticated(who->username);
                  });
 }
 
@@ -167,7 +167,9 @@ void Operation::log_in() {
                    if (!who && who.error() == auth::wrong_password()) self->count_wrong_password();
                    if (!self->is_waited_for()) return;
                    if (!who) return self->report(who.error());
-                   if (!who->is_nobody()) self->response_.exchange()->holder().set_authenticated();
+                   if (!who->is_nobody()) {
+                     self->response_.exchange()->holder().set_authenticated(who->username);
+                   }
                    self->caller_.password_user = *std::move(who);
                    self->start();
                  });

@@ -1,8 +1,9 @@
 #include "server/v3/rpc/inspection.h"
 
+#include <algorithm>
 #include <string>
+#include <utility>
 
-#include "common/ensure.h"
 #include "common/wire.h"
 #include "proto/rpc.pb.h"
 #include "server/v3/rpc/caller.h"
@@ -57,31 +58,56 @@ Use count_txn_keys(Inspection::Activity& activity, std::string_view txn, Clock::
   return use;
 }
 
-// "ann@10.0.0.7", or the address alone. A client's connections differ only in their ports.
-std::string client_name(const Services& services, const CallContext& caller) {
-  const std::string& remote = caller.remote;
-  const std::string host = remote == "@" ? "unix" : remote.substr(0, remote.rfind(':'));
-  const auto who = caller_of(services, caller);
-  return who && !who->username.empty() ? who->username + '@' + host : host;
+// Null while nobody asks.
+Inspection::Activity* wanted_activity(const Services& services) {
+  if (services.inspection == nullptr) return nullptr;
+  auto& activity = services.inspection->activity;
+  if (activity && services.inspection->clock().now() > activity->until) activity.reset();
+  return activity ? &*activity : nullptr;
+}
+
+std::string user_of(const Services& services, const CallContext& caller) {
+  auto who = caller_of(services, caller);
+  return who ? std::move(who->username) : std::string{};
+}
+
+// A name that no user has may be a password in the wrong place.
+std::string user_logging_in(const Services& services, std::string_view request) {
+  const std::string name{bytes_field(request, etcdserverpb::AuthenticateRequest::kNameFieldNumber)};
+  return services.replica.access().store().find_user(name) == nullptr ? std::string{} : name;
 }
 
 }  // namespace
 
+std::string client_name(std::string_view user, std::string_view address) {
+  std::string name{user};
+  if (!name.empty()) name += '@';
+  name += address == "@" ? "unix" : address.substr(0, address.rfind(':'));
+  name.resize(std::min(name.size(), inspect::Busiest::kNameBytesMax));
+  return name;
+}
+
 void count_activity(Services& services, const Method& method, const CallContext& caller,
                     std::string_view message) {
-  if (services.inspection == nullptr || !services.inspection->activity) return;
-  if (method.service != "etcdserverpb.KV" || method.name == "Compact") return;
-  auto& activity = services.inspection->activity;
-  ENSURE(activity.has_value());
+  Inspection::Activity* const activity = wanted_activity(services);
+  if (activity == nullptr || method.name == "Activity") return;
   const Clock::Steady now = services.inspection->clock().now();
-  if (now > activity->until) return activity.reset();
-  Use use = method.name.starts_with("Range") ? Use::read : Use::write;
+  Use use = activity->uses[static_cast<std::size_t>(&method - methods().data())];
   if (method.name == "Txn") {
     use = count_txn_keys(*activity, message, now);
-  } else {
+  } else if (method.service == "etcdserverpb.KV" && method.name != "Compact") {
     count_key(*activity, key_field(message), use, now);
   }
-  activity->clients.add(client_name(services, caller), use, now);
+  const std::string user = method.name == "Authenticate" ? user_logging_in(services, message)
+                                                         : user_of(services, caller);
+  activity->clients.add(client_name(user, caller.remote), use, now);
+}
+
+void count_stream_request(Services& services, const CallContext& caller) {
+  Inspection::Activity* const activity = wanted_activity(services);
+  if (activity == nullptr) return;
+  activity->clients.add(client_name(user_of(services, caller), caller.remote), Use::read,
+                        services.inspection->clock().now());
 }
 
 }  // namespace quorate::v3

@@ -24,6 +24,14 @@ class OverviewResponse;
 
 namespace quorate::v3 {
 
+// An open watch stream. Activity visits the streams, so that they need not keep any counts for it.
+class CountedWatches : public LastingHook {
+ public:
+  virtual ~CountedWatches() = default;
+  [[nodiscard]] virtual std::string client() const = 0;  // see client_name()
+  [[nodiscard]] virtual std::size_t watch_count() const = 0;
+};
+
 // The server's wiring implements this. Thread: main.
 class Inspection {
  public:
@@ -63,13 +71,22 @@ class Inspection {
     inspect::Busiest prefixes;
     inspect::Busiest clients;
     Clock::Steady until;
+    std::vector<inspect::Use> uses;  // of each of methods()
   };
   std::optional<Activity> activity;  // nothing while nobody asks
+  boost::intrusive::list<CountedWatches, boost::intrusive::base_hook<LastingHook>,
+                         boost::intrusive::constant_time_size<false>>
+      watch_streams;
 };
+
+// "ann@10.0.0.7", or the host alone. A client's connections differ only in their ports.
+[[nodiscard]] std::string client_name(std::string_view user, std::string_view address);
 
 // Counts a request among the busiest prefixes and clients, while somebody asks for them.
 void count_activity(Services& services, const Method& method, const CallContext& caller,
                     std::string_view message);
+// The same for a request within a stream: a renewal or a new watch. Both count as reads.
+void count_stream_request(Services& services, const CallContext& caller);
 
 // The response of a program that has no Inspection.
 [[nodiscard]] inline Error no_inspection() {

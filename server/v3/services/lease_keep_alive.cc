@@ -5,6 +5,7 @@
 
 #include "common/wire.h"
 #include "server/v3/rpc/caller.h"
+#include "server/v3/rpc/inspection.h"
 #include "server/v3/rpc/request.h"
 #include "server/v3/rpc/services.h"
 #include "server/v3/services/lease_service.h"
@@ -26,6 +27,7 @@ class KeepAlives : public net::Counted<KeepAlives> {
     call_->on_writable([self = Self{this}] { self->advance(); });
   }
   void add(LeaseId id) {
+    count_stream_request(services_, call_->context());
     window_.add(id);
     advance();
   }

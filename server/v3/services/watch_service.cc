@@ -15,6 +15,7 @@
 #include "server/v3/large/event_memory.h"
 #include "server/v3/rpc/audit.h"
 #include "server/v3/rpc/caller.h"
+#include "server/v3/rpc/inspection.h"
 #include "server/v3/rpc/request.h"
 #include "server/v3/rpc/services.h"
 #include "server/watch/pause.h"
@@ -29,7 +30,9 @@ constexpr std::chrono::seconds kCancellationTime{1};
 
 // The client's end of a watch stream. Its watches end when the call ends, for whatever reason. As
 // in etcd, the client's half-close changes nothing.
-class Watching final : public net::Counted<Watching>, public watch::StreamPort {
+class Watching final : public net::Counted<Watching>,
+                       public watch::StreamPort,
+                       public CountedWatches {
  public:
   Watching(Services& services, CallPtr call) : services_{services}, call_{std::move(call)} {}
 
@@ -37,6 +40,7 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
     self_ = this;
     call_->mark_as_watch();
     stream_ = services_.replica.watches().open(*this);
+    if (services_.inspection != nullptr) services_.inspection->watch_streams.push_back(*this);
     call_->on_cancelled([this] { end(); });
     call_->on_writable([this] { stream_->on_writable(); });
   }
@@ -45,6 +49,7 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
     etcdserverpb::WatchRequest request;
     if (stream_ == nullptr) return;
     if (!parse_message(message, request)) return fail(stream_unmarshal_error());
+    if (request.has_create_request()) count_stream_request(services_, call_->context());
     if (!request.has_create_request() || knows_caller(services_, *call_)) return ask(request);
     services_.replica.reads().confirm(
         [self = boost::intrusive_ptr<Watching>{this}, request](Status status) {
@@ -52,6 +57,13 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
           status ? self->ask(request) : self->fail(status.error());
         });
   }
+
+  // ---- CountedWatches
+
+  [[nodiscard]] std::string client() const override {
+    return client_name(caller_.user().username, call_->context().remote);
+  }
+  [[nodiscard]] std::size_t watch_count() const override { return stream_->watch_count(); }
 
   // ---- watch::StreamPort
 
@@ -170,6 +182,7 @@ class Watching final : public net::Counted<Watching>, public watch::StreamPort {
   }
 
   void end() {
+    unlink();
     rest_.disarm();
     grace_timer_.disarm();
     watches_.clear();

@@ -56,6 +56,16 @@ class DirectReads(MemberCase):
             found = self.await_direct(member, lambda r=request: client.call("KV/Range", r))
             self.assertEqual(found, expected, request)
 
+    def test_a_connection_with_only_direct_reads_has_its_user(self):
+        member = self.single(THREADS, CHEAP_HASHES)
+        client = self.client(member)
+        enable_v3(member)
+        ann, root = ((("token", token(member, *login)),)
+                     for login in (("ann", "pw"), ("root", "three")))
+        self.await_direct(member, lambda: client.call("KV/Range", {"key": b"a"}, metadata=ann))
+        self.assertIn({"name": b"ann@127.0.0.1", "connections": 1},
+                      client.call("Inspect/Activity", {}, metadata=root)["open"])
+
     def test_the_main_thread_serves_long_sorted_and_wrong_ranges_and_each_counts_once(self):
         member = self.single(THREADS)
         member.put("k1", "v" * 300_000)

@@ -10,6 +10,9 @@ import threading
 
 from support.cases.cluster_case import ClusterCase
 from support.cases.member_case import main
+from support.clients.access_client import must, token
+from support.clients.plain_client import watching
+from support.cluster import leader_of
 from support.ctl import endpoints
 from support.encoding import key_value
 from support.etcd import needs_etcd
@@ -129,6 +132,38 @@ class OfQuorate(OfBothServers, ClusterCase):
                          {})
         self.ctl(at, "top", status=1)
         self.assertIn("--user", self.stderr)
+
+    def test_top_names_the_client_that_leaks(self):
+        members = self.cluster("abc", "--bcrypt-cost=4")
+        leader = leader_of(members)
+        member = next(each for each in members if each is not leader)
+        self.enable_auth(member)
+        login, at = token(member, "ann", "pw"), [endpoints(member), "--dial-timeout=60s"]
+
+        def ann():
+            clients = self.json(*at, "--user=root:pw", "top", "-n1", "--interval=100ms")["clients"]
+            return next((each for each in clients if each["client"] == "ann@127.0.0.1"), {})
+
+        def holds(count):
+            found = ann()
+            return found.get("watches", 0) == found.get("connections", 0) == count
+        with contextlib.ExitStack() as watches:
+            for _ in range(3):
+                watches.enter_context(watching(member, "/kv/app/?watch", authorization=login))
+            wait_for("three of each", lambda: holds(3))
+            leader.kill()
+            wait_for("a new leader", lambda: self.ctl(*at, "--user=root:pw", "put", "k", "v",
+                                                      status=None))
+        wait_for("none", lambda: holds(0))
+        wait_for("a lease call counts", lambda: (
+            must(member, "POST", "/v3/lease/grant", {"TTL": 600}, login),
+            ann().get("writes_per_second"))[1])
+        with watching(member, "/kv/app/?watch", authorization=login):
+            self.assertRegex(self.ctl(*at, "--user=root:pw", "top", "-n1", "--interval=100ms"),
+                             r"WATCHES  CONNECTIONS\n(.*\n)*  ann@127.0.0.1 .* 1 +\d\n")
+            screen = self.ctl(*at, "--user=ann:pw", "top", "-n1", "--interval=100ms")
+        self.assertNotIn("@", screen)
+        self.assertIn("only root sees", screen)
 
     def test_top_on_a_terminal_outlives_a_member(self):
         members = self.cluster(["m1", "m2", "m3"])

@@ -277,8 +277,23 @@ class ActivityTest(InspectCase):
         one = prefixes[b"\xff\x00/"][1]
         for rates in (prefixes[b"/registry/pods/"], clients[b"ann@127.0.0.1"]):
             self.assertEqual([round(rate / one) for rate in rates], [6, 2])
-        self.assertEqual({"methods", "prefixes", "clients"} & set(ann.call("Inspect/Activity")),
-                         {"methods"})
+        self.assertEqual({"methods", "prefixes", "clients", "open"}
+                         & set(ann.call("Inspect/Activity")), {"methods"})
+
+    def test_requests_within_streams_count_for_their_client(self):
+        anybody = self.caller(self.single(CHEAP_HASHES))
+        for name in ("ann", "bob"):
+            anybody.add_user(name, ("READ", b"/", b"0"))
+        root, ann, bob = anybody.enable_auth(), anybody.login("ann"), anybody.login("bob")
+        watches = ann.stream("Watch/Watch", *[{"create_request": {"key": b"/k"}}] * 3)
+        self.assertTrue(all(next(watches)["created"] for _ in range(3)))
+        self.assertEqual({each["name"]: each["watches"] for each in
+                          root.call("Inspect/Activity")["open"] if "watches" in each},
+                         {b"ann@127.0.0.1": 3})
+        next(bob.stream("Lease/LeaseKeepAlive", {"ID": 7}))
+        anybody.login("ann")
+        self.assertEqual(set(rates_of(root.call("Inspect/Activity")["clients"])),
+                         {b"ann@127.0.0.1", b"bob@127.0.0.1"})
 
 
 if __name__ == "__main__":

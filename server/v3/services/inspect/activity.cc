@@ -1,10 +1,15 @@
 // Inspect.Activity: the requests that this member serves.
+#include <algorithm>
 #include <chrono>
+#include <map>
 #include <numeric>
+#include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "proto/inspect.pb.h"
+#include "server/v3/audit/subjects.h"
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/inspection.h"
 #include "server/v3/rpc/request.h"
@@ -58,10 +63,22 @@ void fill_rate(const inspect::Busiest::Rate& rate, quoratepb::Busiest& out) {
   out.set_writes_per_second(rate.writes_per_second);
 }
 
+// The audit log's rules know which methods change something.
+std::vector<inspect::Use> uses_of_methods() {
+  std::vector<inspect::Use> uses;
+  for (const Method& method : methods()) {
+    const AuditKind kind = audit_rule_of(method).kind;
+    const bool writes = kind == AuditKind::change || kind == AuditKind::wait;
+    uses.push_back(writes ? inspect::Use::write : inspect::Use::read);
+  }
+  return uses;
+}
+
 void add_busiest(Inspection& inspection, Clock::Steady now, quoratepb::ActivityResponse& response) {
   auto& activity = inspection.activity;
   if (!activity || now > activity->until) {
-    activity = Inspection::Activity{inspect::Busiest{now}, inspect::Busiest{now}, now};
+    activity =
+        Inspection::Activity{inspect::Busiest{now}, inspect::Busiest{now}, now, uses_of_methods()};
   }
   activity->until = now + kCountsFor;
   for (const auto& rate : activity->prefixes.rates(kBusiestShown, now)) {
@@ -69,6 +86,47 @@ void add_busiest(Inspection& inspection, Clock::Steady now, quoratepb::ActivityR
   }
   for (const auto& rate : activity->clients.rates(kBusiestShown, now)) {
     fill_rate(rate, *response.add_clients());
+  }
+}
+
+struct OpenCounts {
+  std::size_t watches = 0;
+  std::size_t connections = 0;
+};
+using OpenByName = std::map<std::string, OpenCounts>;
+
+// Adds the clients that have the most of `what` to `names`.
+void add_leading(const OpenByName& all, std::size_t OpenCounts::*what,
+                 std::set<std::string>& names) {
+  std::vector<const OpenByName::value_type*> ranked;
+  for (const auto& client : all) {
+    if (client.second.*what > 0) ranked.push_back(&client);
+  }
+  std::ranges::stable_sort(ranked, std::greater{},
+                           [what](const auto* client) { return client->second.*what; });
+  ranked.resize(std::min(ranked.size(), kBusiestShown));
+  for (const auto* client : ranked) names.insert(client->first);
+}
+
+// Requires: `response` has its busiest clients.
+void add_open(const Services& services, quoratepb::ActivityResponse& response) {
+  OpenByName all;
+  for (const CountedWatches& stream : services.inspection->watch_streams) {
+    all[stream.client()].watches += stream.watch_count();
+  }
+  services.budget.account()->visit_connections(
+      [&all](std::string_view user, std::string_view address) {
+        ++all[client_name(user, address)].connections;
+      });
+  std::set<std::string> names;
+  for (const quoratepb::Busiest& client : response.clients()) names.insert(client.name());
+  add_leading(all, &OpenCounts::watches, names);
+  add_leading(all, &OpenCounts::connections, names);
+  for (const std::string& name : names) {
+    quoratepb::OpenByClient& out = *response.add_open();
+    out.set_name(name);
+    out.set_watches(all[name].watches);
+    out.set_connections(all[name].connections);
   }
 }
 
@@ -87,7 +145,10 @@ void inspect_activity(Services& services, const CallPtr& call, std::string_view 
   const Status is_root = check_caller(services, *call, [](const auto& authorizer, const auto& who) {
     return authorizer.may(who, auth::Action::show_busiest);
   });
-  if (is_root) add_busiest(*services.inspection, now, response);
+  if (is_root) {
+    add_busiest(*services.inspection, now, response);
+    add_open(services, response);
+  }
   call->send(Reply{response});
 }
 

@@ -112,7 +112,7 @@ paths:
           description: As for GET, without a body.
     put:
       operationId: put
-      summary: Store a value
+      summary: Store a value, or renew its lease
       parameters:
         - name: ttl
           in: query
@@ -120,6 +120,12 @@ paths:
             The key is deleted after this time: seconds, or a duration such as 90s or 7d. Each such
             request grants a new lease.
           schema: {type: string}
+        - name: refresh
+          in: query
+          description: >-
+            Renews the key's lease, and writes nothing. Takes neither a body nor ttl, and needs
+            write permission for all keys of the lease.
+          schema: {type: boolean}
         - $ref: "#/components/parameters/If-Match"
         - $ref: "#/components/parameters/If-None-Match"
       requestBody:
@@ -132,12 +138,16 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "412": {$ref: "#/components/responses/ConditionFailed"}
-        "413":
-          description: The key and the value are larger than --max-request-bytes.
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409":
+          description: The key to refresh has no lease.
           content: &problem
             application/json:
               schema: {$ref: "#/components/schemas/Problem"}
+        "412": {$ref: "#/components/responses/ConditionFailed"}
+        "413":
+          description: The key and the value are larger than --max-request-bytes.
+          content: *problem
         "415":
           description: The request has a Content-Encoding.
           content: *problem
@@ -287,7 +297,9 @@ components:
 
   responses:
     Stored:
-      description: The value is stored. The status is 201 if the key is new.
+      description: >-
+        The value is stored. The status is 201 if the key is new. After a refresh, there is no
+        revision, and only a user that may read the key gets the ETag.
       headers:
         ETag: {$ref: "#/components/headers/ETag"}
       content:
@@ -295,7 +307,7 @@ components:
           schema:
             type: object
             additionalProperties: false
-            required: [revision]
+            anyOf: [{required: [revision]}, {required: [ttl, lease]}]
             properties:
               revision: {$ref: "#/components/schemas/Revision"}
               ttl: {type: integer, format: int64, description: The granted seconds.}

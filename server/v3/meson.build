@@ -73,6 +73,7 @@ v3_lib = static_library(
   'plain/operation.cc',
   'plain/problem.cc',
   'plain/read.cc',
+  'plain/refresh.cc',
   'plain/request.cc',
   'plain/response.cc',
   'plain/routes.cc',

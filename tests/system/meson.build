@@ -197,6 +197,7 @@ process_tests = {
   'plain/http_decode' : {},
   'plain/http_events' : {},
   'plain/http_keys' : {},
+  'plain/http_refresh' : {},
   'plain/http_snapshot' : {'args' : with_ctl},
   'plain/openapi' : {},
   'request_fields' : {},

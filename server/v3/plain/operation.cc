@@ -243,6 +243,7 @@ net::ResponderPtr open_operation(Accepted&& accepted) {
     case Action::remove:
       break;
   }
+  if (accepted.request.is_refresh) return open_refresh(std::move(accepted));
   return open_write(std::move(accepted));
 }
 

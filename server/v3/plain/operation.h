@@ -81,10 +81,11 @@ class Operation : public net::Responder {
 
 [[nodiscard]] net::ResponderPtr open_operation(Accepted&& accepted);
 
-// In read.cc, write.cc, watch.cc, decode.cc and snapshot.cc.
+// In read.cc, write.cc, refresh.cc, watch.cc, decode.cc and snapshot.cc.
 [[nodiscard]] net::ResponderPtr open_key_read(Accepted&& accepted);
 [[nodiscard]] net::ResponderPtr open_listing(Accepted&& accepted);
 [[nodiscard]] net::ResponderPtr open_write(Accepted&& accepted);
+[[nodiscard]] net::ResponderPtr open_refresh(Accepted&& accepted);
 [[nodiscard]] net::ResponderPtr open_event_stream(Accepted&& accepted);
 [[nodiscard]] net::ResponderPtr open_body_decoding(Accepted&& accepted);
 [[nodiscard]] net::ResponderPtr open_snapshot_download(Accepted&& accepted);

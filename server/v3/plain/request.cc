@@ -113,6 +113,8 @@ constexpr std::array kParameters{
               }},
     Parameter{"ttl", bit(Action::put), "a duration of at least a second, such as 30s or 7d",
               read_ttl},
+    Parameter{"refresh", bit(Action::put), kFlagForm,
+              [](std::string_view text, Request& to) { return read_flag(text, to.is_refresh); }},
     Parameter{"force", bit(Action::remove), kFlagForm,
               [](std::string_view text, Request& to) { return read_flag(text, to.is_forced); }},
 };
@@ -203,6 +205,9 @@ Status check_keys(const Request& request, const Given& given) {
   }
   if (request.action == Action::put && request.is_prefix) {
     return invalid("this path names a prefix; write %2F for a slash at the end of a key");
+  }
+  if (request.is_refresh && request.ttl_seconds > 0) {
+    return invalid("the parameter refresh renews the TTL that the key has; omit ttl");
   }
   if (!request.from.empty() && !request.from.starts_with(request.key)) {
     return invalid("the parameter from takes a key that begins with the prefix");

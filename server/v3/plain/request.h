@@ -39,6 +39,7 @@ struct Request {
   std::string from;        // the first key of a page; empty: the first of the prefix
 
   std::int64_t ttl_seconds = 0;  // 0: none
+  bool is_refresh = false;       // a PUT that only renews the key's lease
   bool is_forced = false;
 
   std::optional<EventId> after;  // nothing: from now on

@@ -6,6 +6,7 @@
 #include <functional>
 #include <string>
 
+#include "ctl/v3/client/claim.h"
 #include "ctl/v3/client/session.h"
 #include "ctl/v3/client/watcher.h"
 
@@ -16,7 +17,7 @@ enum class Created : bool { first, last };
 [[nodiscard]] pb::RangeRequest one_below(const std::string& prefix, Created which);
 
 // The client should be interrupted when has_failed(). Thread: the client's loop.
-class Place {
+class Place final : public Claim {
  public:
   // `client` and `session` must outlive the place.
   Place(Client& client, const Session& session, const std::string& name);
@@ -34,15 +35,16 @@ class Place {
   // be first. Requires: wait() succeeded.
   using Show = std::function<Outcome<>(const pb::RangeResponse&)>;
   Outcome<> hold(const Show& show);
-  // Deletes the key. Tells whether it was still there, which a lost response leaves unknown.
-  enum class Found : std::uint8_t { yes, no, unknown };
-  Outcome<Found> leave(Deadline deadline);
+  void run_until(const std::function<bool()>& done) override { session_.run_until(done); }
+  Outcome<Found> leave(Deadline deadline) override;  // deletes the key
 
+  [[nodiscard]] std::chrono::nanoseconds ttl() const override { return session_.ttl(); }
+  [[nodiscard]] BootTime expiry() const override { return session_.expiry(); }
   // True if the server has said that the key or the lease is gone.
-  [[nodiscard]] bool is_gone() const;
+  [[nodiscard]] bool is_gone() const override;
   // True if the place is gone, or its lease cannot be renewed.
   [[nodiscard]] bool has_failed() const;
-  [[nodiscard]] std::string failure_text() const;
+  [[nodiscard]] std::string failure_text() const override;
 
   // Describes a key that is ahead in the queue, but is not NAME/LEASE. Empty if none is known.
   [[nodiscard]] std::string foreign_key_text() const;

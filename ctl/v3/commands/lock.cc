@@ -30,6 +30,9 @@ terminates the command and all its descendants, unless --terminate=false is set.
 Exits with 75 if --no-wait or --wait gives up, and with 76 if the lock may have been lost while
 the command ran.
 
+A lock only prevents overlaps: if cron starts a short job on three machines, it runs three times.
+To run it once in a period, use `put --if-absent --ttl`, as in the last example.
+
 Unless --terminate=false is set:
 - A job survives an outage of up to half the TTL, which is 15 seconds by default. If packets are
   dropped and the TTL is below 30 seconds, TCP's retransmission delays can halve that time.
@@ -65,7 +68,7 @@ class Lock final : public ClientCommand {
  private:
   Status set_wait(std::string_view text);
   [[nodiscard]] Terminate termination() const;
-  Outcome<> run_command(Context& context, Client& client, const Session& session, Place& place,
+  Outcome<> run_command(Context& context, Client& client, Place& place,
                         const std::vector<std::string>& args) const;
 
   std::int64_t ttl_seconds_ = kLockTtlSeconds;
@@ -87,7 +90,8 @@ Lock::Lock()
                "  quoratectl lock deploy               # prints the key when it has the lock\n"
                "  zcat dump.gz | quoratectl lock --stdin load psql\n"
                "  quoratectl lock --wait 5m deploy ./deploy.sh\n"
-               "  quoratectl lock --no-wait --terminate --ttl 60 nightly ./report.sh # for cron",
+               "  quoratectl lock --no-wait --terminate --ttl 60 backup ./backup.sh\n"
+               "  quoratectl put ran/report yes --if-absent --ttl 23h && ./report.sh # for cron",
            .group = Group::concurrency}} {
   in_seconds_.add("ttl", ttl_seconds_, "");
   add_flag(
@@ -141,11 +145,19 @@ Outcome<> wait_for_lock(Client& client, Place& place, const std::string& name, D
   return Failure{kExitLockBusy, fmt::format("lock {} is held by another client", go_quoted(name))};
 }
 
-Outcome<> Lock::run_command(Context& context, Client& client, const Session& session, Place& place,
+Outcome<> Lock::run_command(Context& context, Client& client, Place& place,
                             const std::vector<std::string>& args) const {
   client.interrupt_when(nullptr);
-  LockedCommand command{context, session, place, args[0],
-                        passes_input_ ? ChildInput::inherited : ChildInput::empty};
+  auto variables = context.invocation().variables;
+  set_variable(variables, "ETCD_LOCK_KEY", place.key());
+  set_variable(variables, "ETCD_LOCK_REV", std::to_string(place.revision()));
+  LockedCommand command{
+      context,
+      place,
+      {.name = "lock " + go_quoted(args[0]),
+       .variables = std::move(variables),
+       .input = passes_input_ ? ChildInput::inherited : ChildInput::empty,
+       .other_remedy = " With --terminate=false, it keeps running without the lock."}};
   const std::vector<std::string> words{args.begin() + 1, args.end()};
   return command.finish(command.run(words, termination()));
 }
@@ -189,7 +201,7 @@ Outcome<> Lock::run(Context& context, const std::vector<std::string>& args) {
   if (done) done = has_command ? place.await_renewal() : place.hold(print);
   if (done && has_command) {
     if (!terminates_) signals.ignore_again();  // --terminate stops the command with these signals
-    return run_command(context, **client, **session, place, args);
+    return run_command(context, **client, place, args);
   }
   (*client)->interrupt_when(nullptr);
   if (!entered || place.has_failed()) return done;

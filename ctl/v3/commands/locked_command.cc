@@ -12,7 +12,6 @@
 #include <fmt/format.h>
 
 #include "common/fs/descriptor.h"
-#include "common/text/go_text.h"
 #include "ctl/shell/io/interruption.h"
 #include "ctl/shell/io/supervised_child.h"
 #include "ctl/shell/io/terminal.h"
@@ -56,20 +55,8 @@ class LeftoverPipe {
 
 }  // namespace
 
-LockedCommand::LockedCommand(Context& context, const Session& session, Place& place,
-                             const std::string& name, ChildInput input)
-    : context_{context},
-      session_{session},
-      place_{place},
-      lock_{"lock " + go_quoted(name)},
-      input_{input} {}
-
-std::vector<std::string> LockedCommand::variables() const {
-  auto variables = context_.invocation().variables;
-  set_variable(variables, "ETCD_LOCK_KEY", place_.key());
-  set_variable(variables, "ETCD_LOCK_REV", std::to_string(place_.revision()));
-  return variables;
-}
+LockedCommand::LockedCommand(Context& context, Claim& claim, Settings settings)
+    : context_{context}, claim_{claim}, settings_{std::move(settings)} {}
 
 ChildEnd LockedCommand::run(const std::vector<std::string>& words, Terminate terminate) {
   warn_of_dropped_input();
@@ -95,7 +82,7 @@ ChildEnd LockedCommand::share_process_group(FunctionRef<ChildEnd()> run_child) {
       context_.err() << fmt::format(
           "Warning: got SIG{}, but {} stays held until the command exits. "
           "--terminate passes signals on.\n",
-          ::sigabbrev_np(signal), lock_);
+          ::sigabbrev_np(signal), settings_.name);
     });
   };
   const SignalWatch signals{context_.loop(), fatal_signals(), on_signal};
@@ -108,9 +95,9 @@ ChildEnd LockedCommand::share_process_group(FunctionRef<ChildEnd()> run_child) {
 }
 
 ChildEnd LockedCommand::run_unsupervised(const std::vector<std::string>& words) {
-  const Child child{context_.loop(), words, variables(), input_};
+  const Child child{context_.loop(), words, settings_.variables, settings_.input};
   while (!child.end()) {
-    session_.run_until([&] { return child.end() || state() != reported_; });
+    claim_.run_until([&] { return child.end() || state() != reported_; });
     if (!child.end()) report("the command keeps running");
   }
   return *child.end();
@@ -121,20 +108,21 @@ ChildEnd LockedCommand::run_unsupervised(const std::vector<std::string>& words) 
 ChildEnd LockedCommand::run_supervised(const std::vector<std::string>& words,
                                        NewSession new_session) {
   using Termination = SupervisedChild::Termination;
-  const auto tenth = session_.ttl() / 10;
-  BootTime expiry = session_.expiry();
-  SupervisedChild child{context_.loop(), words,          variables(), input_,
-                        new_session,     expiry - tenth, 2 * tenth};
+  const auto tenth = claim_.ttl() / 10;
+  BootTime expiry = claim_.expiry();
+  SupervisedChild child{context_.loop(), words,       settings_.variables,
+                        settings_.input, new_session, expiry - tenth,
+                        2 * tenth};
   while (!child.end()) {
-    session_.run_until([&] {
+    claim_.run_until([&] {
       is_terminated_ = child.termination() == Termination::deadline;
       return child.end() || state() != reported_ ||
-             (reported_ != State::lost && session_.expiry() != expiry);
+             (reported_ != State::lost && claim_.expiry() != expiry);
     });
-    expiry = session_.expiry();
+    expiry = claim_.expiry();
     const auto grace_left = std::min<std::chrono::nanoseconds>(2 * tenth, kGraceAfterLoss);
     child.set_deadline(
-        std::min(expiry - tenth, place_.is_gone() ? BootClock::now() + grace_left : expiry));
+        std::min(expiry - tenth, claim_.is_gone() ? BootClock::now() + grace_left : expiry));
     if (!child.end() || is_terminated_) report("terminating the command");
   }
   if (child.stop_signal() != 0) stop_signal_ = child.stop_signal();
@@ -151,7 +139,8 @@ ChildEnd LockedCommand::run_supervised(const std::vector<std::string>& words,
 
 // Reads nothing: the input may belong to a `while read` loop around us.
 void LockedCommand::warn_of_dropped_input() {
-  if (input_ == ChildInput::inherited || has_warned_of_input_ || is_terminal(STDIN_FILENO)) return;
+  if (settings_.input == ChildInput::inherited || has_warned_of_input_ || is_terminal(STDIN_FILENO))
+    return;
   int unread_bytes = 0;
   if (::ioctl(STDIN_FILENO, FIONREAD, &unread_bytes) != 0 || unread_bytes == 0) return;
   has_warned_of_input_ = true;
@@ -161,7 +150,7 @@ void LockedCommand::warn_of_dropped_input() {
 
 void LockedCommand::warn_of_leftovers() {
   context_.err() << fmt::format(
-      "Warning: the command left processes running, and they go on without {}.\n", lock_);
+      "Warning: the command left processes running, and they go on without {}.\n", settings_.name);
 }
 
 void LockedCommand::report(std::string_view consequence) {
@@ -169,36 +158,42 @@ void LockedCommand::report(std::string_view consequence) {
   if (std::exchange(reported_, now) == now) return;
   has_warned_ = true;
   if (now == State::held) {
-    context_.err() << fmt::format("The lease of {} is renewed again.\n", lock_);
+    context_.err() << fmt::format("The lease of {} is renewed again.\n", settings_.name);
   } else if (now == State::unknown) {
-    context_.err() << fmt::format("Warning: {} may be lost ({}); {}.\n", lock_,
-                                  place_.failure_text(), consequence);
+    context_.err() << fmt::format("Warning: {} may be lost ({}); {}.\n", settings_.name,
+                                  claim_.failure_text(), consequence);
   } else {
     context_.err() << fmt::format("Warning: {} is lost (its key or its lease is gone); {}.\n",
-                                  lock_, consequence);
+                                  settings_.name, consequence);
   }
 }
 
 // A key that is still there proves that the lock was held all the time, whatever was reported.
-Outcome<> LockedCommand::finish(const ChildEnd& end) {
-  using Found = Place::Found;
+Outcome<> LockedCommand::release(const ChildEnd& end) {
+  using Found = Claim::Found;
   const bool was_certain = !has_warned_ && state() == State::held;
   const auto left =
-      place_.is_gone() ? Outcome<Found>{Found::no} : place_.leave(context_.deadline());
+      claim_.is_gone() ? Outcome<Found>{Found::no} : claim_.leave(context_.deadline());
   const Found found = left ? *left : Found::unknown;
   const auto lost = [&](std::string_view what) {
-    return Failure{kExitLockLost, fmt::format("{} {}; the command ended with {}", lock_, what,
-                                              end.error.empty() ? "exit status 0" : end.error)};
+    return Failure{kExitLockLost,
+                   fmt::format("{} {}; the command ended with {}", settings_.name, what,
+                               end.error.empty() ? "exit status 0" : end.error)};
   };
   if (found == Found::no) return lost("was lost");
   if (is_terminated_) {
     Failure failure = lost("was not renewed in time");
     failure.after =
-        "A longer --ttl lets a command outlast a longer outage. With --terminate=false, it keeps "
-        "running without the lock.\n";
+        "A longer --ttl lets a command outlast a longer outage." + settings_.other_remedy + '\n';
     return failure;
   }
   if (found == Found::unknown && !was_certain) return lost("may have been lost");
+  if (!left) release_failure_ = left.error();
+  return {};
+}
+
+Outcome<> LockedCommand::finish(const ChildEnd& end) {
+  if (auto released = release(end); !released) return released;
   if (!end.error.empty()) return Failure{end.status, end.error};
   if (stop_signal_ != 0) {
     context_.err() << fmt::format("Error: the command was interrupted by SIG{}\n",
@@ -211,7 +206,7 @@ Outcome<> LockedCommand::finish(const ChildEnd& end) {
                    "subshell, such as a watchdog, leaves its children running: kill them too, or "
                    "use timeout(1).\n"};
   }
-  if (!left) return left.error();
+  if (release_failure_) return *release_failure_;
   return {};
 }
 

@@ -1,9 +1,9 @@
-// The command of `lock NAME COMMAND`.
+// The command of `lock NAME COMMAND` and of `put --keep-alive -- COMMAND`.
 #pragma once
 
 #include "common/function_ref.h"
 #include "ctl/shell/io/child.h"
-#include "ctl/v3/client/place.h"
+#include "ctl/v3/client/claim.h"
 #include "ctl/v3/context.h"
 
 namespace quorate::ctl::v3 {
@@ -22,11 +22,19 @@ enum class Terminate : std::uint8_t {
 // Runs a command while the lock is held, and reports at once if the lock may be lost.
 class LockedCommand {
  public:
-  LockedCommand(Context& context, const Session& session, Place& place, const std::string& name,
-                ChildInput input);
+  struct Settings {
+    std::string name;  // of the lock, for messages: lock "deploy"
+    std::vector<std::string> variables;
+    ChildInput input;
+    std::string other_remedy;  // for an outage, besides a longer TTL; begins with a blank
+  };
+  LockedCommand(Context& context, Claim& claim, Settings settings);
 
   ChildEnd run(const std::vector<std::string>& words, Terminate terminate);
-  // Releases the lock, and returns the result of `lock`. If the command has exited with 0 after
+  // Releases the lock. Fails with kExitLockLost unless it was held all the time.
+  Outcome<> release(const ChildEnd& end);
+  [[nodiscard]] int stop_signal() const { return stop_signal_; }
+  // Calls release(), and returns the result of `lock`. If the command has exited with 0 after
   // a stop signal from us, this process ends by that signal, as flock does.
   Outcome<> finish(const ChildEnd& end);
 
@@ -34,10 +42,9 @@ class LockedCommand {
   enum class State : std::uint8_t { held, unknown, lost };
 
   [[nodiscard]] State state() const {
-    if (place_.is_gone()) return State::lost;
-    return is_terminated_ || session_.may_have_expired() ? State::unknown : State::held;
+    if (claim_.is_gone()) return State::lost;
+    return is_terminated_ || BootClock::now() >= claim_.expiry() ? State::unknown : State::held;
   }
-  [[nodiscard]] std::vector<std::string> variables() const;
   ChildEnd share_process_group(FunctionRef<ChildEnd()> run_child);
   ChildEnd run_unsupervised(const std::vector<std::string>& words);
   ChildEnd run_supervised(const std::vector<std::string>& words, NewSession new_session);
@@ -46,10 +53,9 @@ class LockedCommand {
   void warn_of_leftovers();
 
   Context& context_;
-  const Session& session_;
-  Place& place_;
-  const std::string lock_;  // for messages
-  const ChildInput input_;
+  Claim& claim_;
+  const Settings settings_;
+  std::optional<Failure> release_failure_;  // the lock is left to expire
   State reported_ = State::held;
   bool has_warned_ = false;
   bool has_warned_of_input_ = false;

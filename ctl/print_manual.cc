@@ -40,7 +40,8 @@ void add_exit_statuses(ManPage& page, bool is_client) {
   page.item("128", "", "The arguments are invalid.");
   if (!is_client) return;
   page.paragraph(
-      "`lock`, `elect`, `lease keep-alive`, `status` and `watch --resume` also have statuses of "
+      "`lock`, `put --keep-alive`, `elect`, `lease keep-alive`, `status` and `watch --resume` also "
+      "have statuses of "
       "their own. The v2 commands have those of etcdctl 3.4, such as 3 for an unknown command, 4 "
       "for a failed request on a key, and 5 for an unhealthy cluster.");
 }

@@ -194,6 +194,19 @@ Outcome<> check_late_flags(const Command& command, const cli::ParsedWords& parse
   return {};
 }
 
+// With `put --keep-alive`, the words after -- are a command, which the checks must not judge.
+// This removes them from `parsed`.
+Outcome<> check_own_words(const Command& command, std::vector<std::string> words,
+                          cli::ParsedWords& parsed, std::ostream& err) {
+  const auto keeps_alive = command.find_flag("--keep-alive");
+  if (parsed.separator && keeps_alive && keeps_alive->text() == "true") {
+    words.erase(std::ranges::find(words, "--"), words.end());
+    parsed.positionals.resize(*parsed.separator);
+  }
+  if (auto checked = check_conditions(command, words, parsed.positionals); !checked) return checked;
+  return check_late_flags(command, parsed, err);
+}
+
 // True if --v2, ETCDCTL_API or, without both, the line itself selects v2. Removes --v2.
 Outcome<bool> is_for_v2(std::vector<std::string>& words, Command& root, Invocation& invocation) {
   const std::string variable = invocation.variable("ETCDCTL_API");
@@ -261,10 +274,8 @@ int run_program(const std::string& program, std::vector<std::string> words,
   if (std::string wrong = command.check_args(parsed->positionals); !wrong.empty()) {
     return report(usage_failure(command, std::move(wrong)), err);
   }
-  if (const auto checked = check_conditions(command, found->rest, parsed->positionals); !checked) {
-    return report(checked.error(), err);
-  }
-  if (const auto checked = check_late_flags(command, *parsed, err); !checked) {
+  cli::ParsedWords own = *parsed;
+  if (const auto checked = check_own_words(command, found->rest, own, err); !checked) {
     return report(checked.error(), err);
   }
   mute_notes_for_format(command, err);
@@ -272,8 +283,7 @@ int run_program(const std::string& program, std::vector<std::string> words,
   if (const auto settled = settle_paths(command, parsed->positionals, invocation); !settled) {
     return report(settled.error(), err);
   }
-  if (const Status checked =
-          check_surplus_words(command, without_secrets(parsed->positionals), err);
+  if (const Status checked = check_surplus_words(command, without_secrets(own.positionals), err);
       !checked) {
     return report(with_boolean_advice(bad_args(checked.error().message), command, words), err);
   }

@@ -4,6 +4,7 @@
 
 #include "ctl/keys/commands.h"
 #include "ctl/keys/condition.h"
+#include "ctl/keys/kept_put.h"
 #include "ctl/shell/io/input_file.h"
 #include "ctl/v3/client/write_leases.h"
 #include "ctl/v3/client_command.h"
@@ -75,6 +76,13 @@ Outcome<std::string> put_text(v3::Context& context, const pb::PutResponse& respo
                           [&](v3::Printer& printer) { return printer.put(response); });
 }
 
+Outcome<> print_put(v3::Context& context, const pb::PutResponse& response) {
+  const auto text = put_text(context, response);
+  if (!text) return text.error();
+  context.out() << *text << std::flush;
+  return {};
+}
+
 class Put final : public v3::ClientCommand {
  public:
   Put()
@@ -87,12 +95,21 @@ class Put final : public v3::ClientCommand {
                  "--ignore-value is given.\n"
                  "Put '--' before a value that begins with '-', or it is parsed as a flag.\n"
                  "Empty standard input is an error, except with `--file -`.\n\n"
-                 "If a condition (--if-...) does not hold, writes nothing and exits with 9.",
+                 "If a condition (--if-...) does not hold, writes nothing and exits with 9.\n\n"
+                 "With --keep-alive, the key stays while the command after -- runs, or until a\n"
+                 "signal if there is no command. Then put revokes its lease, and exits with the\n"
+                 "command's status. The command gets standard input, and runs as under\n"
+                 "`lock --terminate`. If the key disappears, as after an outage, it is put again.\n"
+                 "If another client overwrites it, that client's key stays.\n\n"
+                 "With --keep-alive and --if-absent, the key is held like a lock, and is not put\n"
+                 "again. If it may be lost, put ends the command before the lease can expire,\n"
+                 "and exits with 76.",
              .examples = "  quoratectl put foo bar\n"
                          "  quoratectl put config < config.yaml\n"
                          "  quoratectl put logo --file logo.png\n"
                          "  quoratectl put session/42 alive --ttl 30s\n"
                          "  quoratectl put leader me --if-absent --ttl 30s\n"
+                         "  quoratectl put web/1 10.0.0.5:80 --ttl 10 --keep-alive -- ./server\n"
                          "  quoratectl put state done --if-value running\n"
                          "  quoratectl put -- temperature -5\n"
                          "  quoratectl put lock me --lease=32695410dcc0ca06\n"
@@ -100,11 +117,16 @@ class Put final : public v3::ClientCommand {
              .group = Group::key_value}} {
     put_.declare(flags());
     flags().add("ttl", ttl_, "delete the key after this time: seconds, or 90s, 5m, 1h, 7d");
+    flags().add("keep-alive", keeps_alive_,
+                "renew --ttl while the command after -- runs, or until a signal");
     flags().add("file", file_, "take the value from this file, byte for byte (-: standard input)");
   }
 
-  Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override {
+  Outcome<> run(v3::Context& context, const std::vector<std::string>& words) override {
     if (auto checked = condition_.check_flags(); !checked) return checked;
+    std::vector<std::string> args = words;
+    const auto command = take_command(args, context.invocation().separator);
+    if (!command) return command.error();
     const auto ttl_seconds = ttl();
     if (!ttl_seconds) return ttl_seconds.error();
     put_.input_bytes_max = context.flags().input_bytes_max();
@@ -113,9 +135,17 @@ class Put final : public v3::ClientCommand {
     if (const Status sound = v3::check_envelope(request->value(), context.err()); !sound) {
       return Failure{kExitError, sound.error().message};
     }
-    if (condition_.is_set()) {  // a winner must not fail for its output format
+    if (condition_.is_set() || keeps_alive_) {  // a winner must not fail for its output format
       if (const auto config = context.client_config(); !config) return config.error();
       if (const auto text = put_text(context, {}); !text) return text.error();
+    }
+    if (keeps_alive_) {
+      return put_and_keep(context, {*request, *ttl_seconds, *command}, condition_,
+                          [&](const pb::PutResponse& stored) {
+                            // The output belongs to the command, as under `lock`.
+                            return command->empty() || put_.prev_kv ? print_put(context, stored)
+                                                                    : Outcome<>{};
+                          });
     }
     const auto response = *ttl_seconds > 0 || condition_.is_set()
                               ? put_guarded(context, *request, *ttl_seconds, condition_)
@@ -124,14 +154,34 @@ class Put final : public v3::ClientCommand {
     if (!has("--ttl") && !has("--file") && !condition_.is_set()) {
       return context.printer().put(*response);
     }
-    const auto text = put_text(context, *response);
-    if (!text) return text.error();
-    context.out() << *text;
-    return {};
+    return print_put(context, *response);
   }
 
  private:
   [[nodiscard]] bool has(const std::string& flag) const { return find_flag(flag)->was_given; }
+
+  // Checks the use of --keep-alive, and moves its command out of `args`.
+  [[nodiscard]] Outcome<std::vector<std::string>> take_command(
+      std::vector<std::string>& args, std::optional<std::size_t> separator) const {
+    std::vector<std::string> command;
+    if (!keeps_alive_) return command;
+    if (!has("--ttl")) {
+      return bad_args("--keep-alive needs --ttl, the time that the key outlives a crash");
+    }
+    if (has("--if-revision") || has("--if-value") || put_.ignore_value) {
+      return bad_args(
+          "--keep-alive cannot be combined with --if-revision, --if-value or --ignore-value");
+    }
+    if (!separator) return command;
+    command.assign(args.begin() + static_cast<std::ptrdiff_t>(*separator), args.end());
+    args.resize(*separator);
+    if (args.empty() || command.empty() || command[0].starts_with('-')) {
+      return bad_args(
+          "with --keep-alive, the words after -- are the command. Put the key, the value and the "
+          "flags before --, and send a value that begins with - to standard input");
+    }
+    return command;
+  }
 
   // In seconds; 0 = none.
   [[nodiscard]] Outcome<std::int64_t> ttl() const {
@@ -159,6 +209,7 @@ class Put final : public v3::ClientCommand {
   v3::PutFlags put_;
   std::string ttl_;
   std::string file_;
+  bool keeps_alive_ = false;
   Condition condition_{*this, Condition::Write::put};
 };
 

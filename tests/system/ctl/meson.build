@@ -58,7 +58,7 @@ endforeach
 
 foreach name : [
   'backup_past', 'comforts', 'completion', 'contexts', 'du_top', 'recipes',
-  'replace', 'secrets', 'slips', 'snapshot_choice', 'status',
+  'registration', 'replace', 'secrets', 'slips', 'snapshot_choice', 'status',
 ]
   test(
     'ctl_' + name,

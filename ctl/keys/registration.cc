@@ -1,0 +1,247 @@
+#include "ctl/keys/registration.h"
+
+#include <ostream>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "common/text/go_text.h"
+#include "ctl/browse/read/store.h"
+
+namespace quorate::ctl::keys {
+namespace {
+
+constexpr std::chrono::milliseconds kCheckAgainPause{500};
+
+// For a write that is safe to repeat, so that it outlasts a leader change.
+template <class Request, class Response>
+Result<Response> call_repeatedly(v3::Client& client, rpc::Method<Request, Response> method,
+                                 const Request& request, v3::Deadline deadline) {
+  v3::Retries retries{client};
+  auto response = client.call(method, request, deadline);
+  while (retries.allow(response)) response = client.call(method, request, deadline);
+  return response;
+}
+
+}  // namespace
+
+Registration::Registration(v3::Context& context, v3::Client& client, pb::PutRequest request,
+                           std::int64_t ttl_seconds, const Condition& condition)
+    : context_{context},
+      client_{client},
+      request_{std::move(request)},
+      ttl_seconds_{ttl_seconds},
+      condition_{condition},
+      name_{"the key " + go_quoted(request_.key())},
+      next_check_{client.loop()} {}
+
+Registration::~Registration() {
+  revoke(context_.deadline());
+}
+
+// ---- The first put
+
+Status Registration::begin_session() {
+  auto session = v3::Session::begin(client_, ttl_seconds_, context_.deadline(),
+                                    is_exclusive() ? v3::Renewals::frequent : v3::Renewals::usual);
+  if (!session) return session.error();
+  session_ = std::move(*session);
+  is_lease_missing_ = false;
+  return {};
+}
+
+Outcome<pb::PutResponse> Registration::enter() {
+  if (const Status begun = begin_session(); !begun) {
+    return Failure{kExitError, v3::error_text(begun.error())};
+  }
+  request_.set_lease(session_->lease());
+  if (is_exclusive()) return put_if_absent();
+  auto response = call_repeatedly(client_, rpc::kPut, request_, context_.deadline());
+  if (!response) return Failure{kExitError, v3::error_text(response.error())};
+  return std::move(*response);
+}
+
+// After a lost response, the repeated transaction fails, and finds the key with our lease.
+Outcome<pb::PutResponse> Registration::put_if_absent() {
+  pb::TxnRequest transaction = condition_.transaction(request_.key());
+  *transaction.add_success()->mutable_request_put() = request_;
+  transaction.mutable_failure(0)->mutable_request_range()->clear_keys_only();
+  const auto response = call_repeatedly(client_, rpc::kTxn, transaction, context_.deadline());
+  if (!response) return Failure{kExitError, v3::error_text(response.error())};
+  for (const pb::ResponseOp& each : response->responses()) {
+    for (const mvccpb::KeyValue& kv : each.response_range().kvs()) {
+      if (!is_ours(kv)) return condition_.unmet(request_.key(), *response);
+    }
+  }
+  pb::PutResponse put;
+  *put.mutable_header() = response->header();
+  return put;
+}
+
+// ---- Keeping the key
+
+bool Registration::is_ours(const mvccpb::KeyValue& kv) const {
+  return kv.lease() == session_->lease();
+}
+
+BootTime Registration::expiry() const {
+  return is_exclusive() ? session_->expiry() : BootTime::max();
+}
+
+bool Registration::is_gone() const {
+  const auto& error = session_->error();
+  return is_exclusive() && (is_taken_ || (error && v3::is_lease_gone(*error)));
+}
+
+std::string Registration::failure_text() const {
+  return v3::renewal_error_text(session_->lease(),
+                                session_->error().value_or(v3::no_renewal_response()));
+}
+
+// The renewals outlast any outage, and the lease often does too, because a new leader restarts its
+// TTL. They end only if the lease is gone, or has been refused for a whole TTL.
+bool Registration::needs_new_lease() const {
+  if (is_lease_missing_) return true;
+  const auto& error = session_->error();
+  if (is_exclusive() || !error || *error == v3::no_renewal_response()) return false;
+  return v3::is_lease_gone(*error) || session_->may_have_expired();
+}
+
+// A check blocks, so `done` interrupts it. The next call of this method repeats that check.
+void Registration::run_until(const std::function<bool()>& done) {
+  const auto is_due = [this] { return is_check_due_ || (!is_pausing_ && needs_new_lease()); };
+  client_.interrupt_when(done);
+  while (!done()) {
+    session_->run_until([&] { return is_due() || done(); });
+    if (done()) break;
+    is_check_due_ = false;
+    const Status checked = check();
+    is_pausing_ = !checked;
+    // A watch alone is not enough: after a restore, it may wait at a revision of the lost history.
+    check_after(checked ? ttl() : kCheckAgainPause);
+    if (!checked && !done() && !is_exclusive()) {
+      warn(
+          fmt::format("cannot keep {} ({}); trying again", name_, v3::error_text(checked.error())));
+    }
+  }
+  client_.interrupt_when(nullptr);
+}
+
+void Registration::check_after(std::chrono::nanoseconds time) {
+  next_check_.set(time, [this] { is_check_due_ = true; });
+}
+
+Result<pb::RangeResponse> Registration::read_key(v3::Deadline deadline) {
+  pb::RangeRequest request;
+  request.set_key(request_.key());
+  return client_.call(rpc::kRange, request, deadline);
+}
+
+Status Registration::check() {
+  watcher_.reset();
+  if (needs_new_lease()) {
+    if (Status begun = begin_session(); !begun) return begun;
+  }
+  if (!may_read_.value_or(true)) return keep_unread();
+  const auto found = read_key(context_.deadline());
+  if (!found) {
+    const bool is_denied = found.error().code == Code::permission_denied;
+    if (!is_denied || is_exclusive() || may_read_.has_value()) return found.error();
+    may_read_ = false;
+    return keep_unread();
+  }
+  may_read_ = true;
+  const bool exists = !found->kvs().empty();
+  if (exists && is_ours(found->kvs(0))) {
+    note_registered();
+  } else if (is_exclusive()) {
+    is_taken_ = true;
+  } else if (exists && found->kvs(0).lease() != request_.lease()) {
+    warn("another client has written " + name_ + "; it stays, and is put again once it is gone");
+  } else {
+    return put_again(*found);
+  }
+  watch_after(found->header().revision());
+  return {};
+}
+
+// The key is missing, or has our former lease. The next check sees whether another client was
+// faster.
+Status Registration::put_again(const pb::RangeResponse& found) {
+  if (found.kvs().empty()) warn(name_ + " is gone; putting it again");
+  pb::TxnRequest transaction;
+  *transaction.add_compare() =
+      browse::unchanged(request_.key(), found.kvs().empty() ? 0 : found.kvs(0).mod_revision());
+  pb::PutRequest& put = *transaction.add_success()->mutable_request_put();
+  put = request_;
+  put.set_lease(session_->lease());
+  const auto response = client_.call(rpc::kTxn, transaction, context_.deadline());
+  is_lease_missing_ = !response && v3::is_lease_gone(response.error());
+  if (!response && !is_lease_missing_) return response.error();
+  if (response) request_.set_lease(session_->lease());
+  is_check_due_ = true;
+  return {};
+}
+
+// A user that may only write sees neither a deletion nor a successor, but only the lease's end.
+Status Registration::keep_unread() {
+  if (request_.lease() != session_->lease()) {
+    warn("the lease of " + name_ + " is gone; putting the key again");
+    pb::PutRequest put = request_;
+    put.set_lease(session_->lease());
+    const auto response = client_.call(rpc::kPut, put, context_.deadline());
+    if (!response) return response.error();
+    request_ = std::move(put);
+  }
+  note_registered();
+  return {};
+}
+
+void Registration::watch_after(std::int64_t revision) {
+  pb::WatchCreateRequest watch;
+  watch.set_key(request_.key());
+  watch.set_start_revision(revision + 1);
+  watcher_.emplace(client_, watch,
+                   v3::Watcher::Events{[this](const pb::WatchResponse& response, const Error&) {
+                     if (response.canceled()) check_after(kCheckAgainPause);
+                     if (!response.events().empty()) is_check_due_ = true;
+                   }});
+}
+
+void Registration::warn(const std::string& problem) {
+  if (std::exchange(warning_, problem) == problem) return;
+  context_.err() << "Warning: " << problem << ".\n" << std::flush;
+}
+
+void Registration::note_registered() {
+  if (std::exchange(warning_, {}).empty()) return;
+  context_.err() << fmt::format("The key {} is registered again.\n", go_quoted(request_.key()))
+                 << std::flush;
+}
+
+// ---- The end
+
+Outcome<Registration::Found> Registration::leave(v3::Deadline deadline) {
+  Found found = Found::unknown;
+  if (is_exclusive()) {
+    if (const auto read = read_key(deadline)) {
+      found = !read->kvs().empty() && is_ours(read->kvs(0)) ? Found::yes : Found::no;
+    }
+  }
+  revoke(deadline);
+  return found;
+}
+
+void Registration::revoke(v3::Deadline deadline) {
+  if (session_ == nullptr || std::exchange(is_revoked_, true)) return;
+  watcher_.reset();
+  client_.interrupt_when(nullptr);
+  pb::LeaseRevokeRequest request;
+  request.set_id(session_->lease());
+  const auto response = call_repeatedly(client_, rpc::kLeaseRevoke, request, deadline);
+  if (response || v3::is_lease_gone(response.error())) return;
+  warn(fmt::format("cannot revoke the lease of {} ({}); it is left to expire", name_,
+                   v3::error_text(response.error())));
+}
+
+}  // namespace quorate::ctl::keys

@@ -36,6 +36,7 @@ ctl_v3_lib = static_library(
   'commands/lock.cc',
   'commands/locked_command.cc',
   'commands/make_mirror.cc',
+  'commands/many_leases.cc',
   'commands/member.cc',
   'commands/member_id.cc',
   'commands/move_leader.cc',

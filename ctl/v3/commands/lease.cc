@@ -6,6 +6,7 @@
 #include "ctl/shell/text/typed_seconds.h"
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/lease_id.h"
+#include "ctl/v3/commands/many_leases.h"
 #include "ctl/v3/context.h"
 #include "ctl/v3/output/formats.h"
 
@@ -115,14 +116,21 @@ class LeaseGrant final : public ClientCommand {
 class LeaseRevoke final : public ClientCommand {
  public:
   LeaseRevoke()
-      : ClientCommand{{.use = "revoke <leaseID>",
-                       .summary = "Revoke a lease",
-                       .description = "Revokes a lease and deletes the keys attached to it.",
-                       .examples = "  quoratectl lease revoke 32695410dcc0ca06",
+      : ClientCommand{{.use = "revoke <leaseID>...",
+                       .summary = "Revoke leases",
+                       .description = "Revokes leases and deletes the keys attached to them.\n\n"
+                                      "With -, reads the IDs from standard input, which may be the "
+                                      "output of `lease list`, with or\n"
+                                      "without -l. If a lease cannot be revoked, goes on with the "
+                                      "others, and exits with 1.",
+                       .examples =
+                           "  quoratectl lease revoke 32695410dcc0ca06\n"
+                           "  quoratectl lease list -l | grep ' jobs/' | quoratectl lease revoke -",
                        .group = Group::none}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
-    if (args.size() != 1) return wrong_args();
+    if (args.empty()) return wrong_args();
+    if (args.size() > 1 || args[0] == "-") return revoke_leases(context, args);
     const auto id = lease_id(args[0]);
     if (!id) return id.error();
     pb::LeaseRevokeRequest request;
@@ -169,14 +177,23 @@ class LeaseList final : public ClientCommand {
       : ClientCommand{{.use = "list",
                        .summary = "List the leases",
                        .description = "",
-                       .examples = "  quoratectl lease list",
-                       .group = Group::none}} {}
+                       .examples = "  quoratectl lease list\n"
+                                   "  quoratectl lease list -l",
+                       .group = Group::none}} {
+    flags().add(
+        "long,l", is_long_,
+        "also show each lease's granted and remaining time, its number of keys, and its first key");
+  }
 
   Outcome<> run(Context& context, const std::vector<std::string>&) override {
+    if (is_long_) return list_leases_long(context);
     const auto response = context.ask(rpc::kLeaseLeases, {}, TimeLimit::none);
     if (!response) return bad_connection(response.error());
     return context.printer().print(leases_report(*response));
   }
+
+ private:
+  bool is_long_ = false;
 };
 
 }  // namespace

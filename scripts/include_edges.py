@@ -105,7 +105,7 @@ FOLDERS = {
     "ctl/v3/client": "common common/client common/dial common/grpc common/http proto ctl/shell"
                      " common/kube server/backend_port",
     "ctl/v3": "common common/boltfile common/client common/dial proto ctl/shell ctl/v3/client"
-              " common/pack common/s3 ctl/contexts ctl/v3/output",
+              " common/pack common/s3 common/tls ctl/contexts ctl/v3/output",
     "ctl/offline": "common common/boltfile proto ctl/shell ctl/v3/output server/backup"
                    " common/pack common/s3 server/datadir server/membership server/v2store",
     "ctl/migrate": "common common/client proto ctl/shell ctl/v2 ctl/v3 ctl/v3/client server/config"

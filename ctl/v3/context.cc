@@ -21,6 +21,7 @@
 #include "ctl/shell/text/shown.h"
 #include "ctl/v3/client/cause.h"
 #include "ctl/v3/client_command.h"
+#include "ctl/v3/denial.h"
 #include "ctl/v3/output/ndjson_printer.h"
 
 namespace quorate::ctl::v3 {
@@ -51,6 +52,11 @@ Outcome<> ClientCommand::run(Invocation& invocation, const std::vector<std::stri
   if (lacks_login && (is_terminal(STDERR_FILENO) || is_own_command(*this))) {
     Failure failure = done.error();
     failure.after += "Authentication is enabled. Log in with --user NAME, or set ETCDCTL_USER.\n";
+    return failure;
+  }
+  if (!done && is_denied(context, done.error())) {
+    Failure failure = done.error();
+    failure.after += denial_lines(context.flags(), keys_named_by(*this, args));
     return failure;
   }
   // Scripts match etcdctl's errors, so only a person is told the cause.

@@ -50,6 +50,7 @@ ctl_v3_lib = static_library(
   'commands/watch.cc',
   'commands/watch_words.cc',
   'context.cc',
+  'denial.cc',
   'global_flags.cc',
   'next_step.cc',
   'members/adding.cc',

@@ -7,6 +7,7 @@
 
 #include "common/client/errors.h"
 #include "ctl/shell/text/shown.h"
+#include "ctl/v3/client/denied_write.h"
 #include "ctl/v3/client/error_text.h"
 
 namespace quorate::ctl::v3 {
@@ -172,7 +173,11 @@ Result<std::string> Client::call_bytes(rpc::Route method, std::string request, D
   const auto call =
       core().start_bytes(method, std::move(request), patient(deadline, std::move(metadata)),
                          [&](Result<std::string> result) { response = std::move(result); });
-  return await(response);
+  auto bytes = await(response);
+  if (!bytes && bytes.error().code == Code::permission_denied && method.path == rpc::kTxn.path) {
+    if (err_ != nullptr) denied_write_of(*err_) = 1;
+  }
+  return bytes;
 }
 
 Status Client::receive(rpc::Route method, const google::protobuf::Message& request,

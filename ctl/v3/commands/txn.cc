@@ -10,6 +10,7 @@
 #include "ctl/v3/commands/kv_requests.h"
 #include "ctl/v3/commands/txn_text.h"
 #include "ctl/v3/context.h"
+#include "ctl/v3/denial.h"
 #include "ctl/v3/output/printed_text.h"
 #include "ctl/v3/output/terminal_text.h"
 
@@ -124,7 +125,12 @@ class Txn final : public ClientCommand {
       if (auto checked = check_for_status(context, request); !checked) return checked;
     }
     const auto response = (*client)->call(rpc::kTxn, request, std::nullopt);
-    if (!response) return Failure{kExitError, error_text(response.error())};
+    if (!response) {
+      Failure failure{kExitError, error_text(response.error())};
+      if (is_denied(context, failure))
+        failure.after = denial_lines(context.flags(), keys_in_words(request));
+      return failure;
+    }
     const auto print = [&](Printer& printer) {
       printer.show_counts(
           counts_among(response->succeeded() ? request.success() : request.failure()));

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "common/client/errors.h"
 #include "common/text/go_text.h"
 #include "ctl/shell/io/child.h"
 #include "ctl/shell/io/input_lines.h"
@@ -15,6 +16,7 @@
 #include "ctl/v3/commands/commands.h"
 #include "ctl/v3/commands/watch_words.h"
 #include "ctl/v3/context.h"
+#include "ctl/v3/denial.h"
 #include "ctl/v3/output/decoding.h"
 #include "ctl/v3/output/ndjson_printer.h"
 #include "ctl/v3/output/printed_text.h"
@@ -43,6 +45,7 @@ class Show {
         decoder_{decoder},
         pattern_{pattern.empty() ? std::nullopt : std::optional<Pattern>{pattern}},
         command_{std::move(command)},
+        keys_{range_in_words(request.key(), request.range_end())},
         checkpoint_{checkpoint},
         shows_progress_{checkpoint == nullptr || request.progress_notify()},
         watcher_{client,
@@ -85,6 +88,7 @@ class Show {
   Decoder& decoder_;
   const std::optional<Pattern> pattern_;
   const std::vector<std::string> command_;
+  const std::string keys_;        // for messages
   Checkpoint* const checkpoint_;  // null without --resume
   const bool shows_progress_;
   std::deque<Response> waiting_;  // the command runs for the first response's events
@@ -151,6 +155,9 @@ Outcome<> Show::record(const pb::WatchResponse& response) {
 Outcome<> Show::show(const Response& response) {
   if (response.message.canceled()) {
     context_.err() << fmt::format("watch was canceled ({})\n", error_text(response.error));
+    if (client::mentions(response.error.message, client::kPermissionDenied)) {
+      context_.err() << denial_lines(context_.flags(), keys_);
+    }
     is_over_ = true;
   }
   std::string heading;

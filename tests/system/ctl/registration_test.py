@@ -15,9 +15,11 @@ from support.relay import Network, Relay
 from support.waiting import paused, wait_for
 
 KEY = "services/web"
-LONG, SHORT = "--ttl=600", "--ttl=2"
+LONG, SHORT = "--ttl=600", "--ttl=6"
 PATIENT = ("--command-timeout=60s", "--dial-timeout=60s")
 ANN, ROOT = "--user=ann:pw", "--user=root:pw"
+# A shell runs a trap only between two commands, so none of them may last.
+SERVES = ': >"$1.started"; while :; do sleep 0.1; done'
 AGAIN = "is registered again"
 
 
@@ -146,7 +148,7 @@ class OfBothServers:
     def test_a_user_that_may_not_read_registers_again_too(self):
         self.start()
         self.become_ann(self.server, "write")
-        service = self.service("web", "--ttl=6")
+        service = self.service("web", SHORT)
         self.revoke()
         service.await_text(AGAIN)
         self.await_value("web")
@@ -164,10 +166,8 @@ class OfQuorate(OfBothServers, RegistrationCase):
         for name, prelude, status in (("plain", "", -signal.SIGTERM),
                                       ("clean", "trap 'exit 0' TERM", 0),
                                       ("failing", "trap 'exit 3' TERM", 3)):
-            service = self.service(name, LONG, prelude=prelude)
+            service = self.service(name, LONG, prelude=f"{prelude}\n{SERVES}")
             service.process.terminate()
-            if prelude:  # a child that the shell starts after the signal must not wait for ever
-                service.finish()
             service.expect(status)
             self.check_nothing_is_left()
         self.service("killed", SHORT).process.kill()
@@ -195,7 +195,7 @@ class OfQuorate(OfBothServers, RegistrationCase):
     def test_if_absent_ends_its_command_before_the_key_expires(self):
         self.start()
         network = Network([self.server])
-        holder = self.service("holder", "--ttl=6", "--if-absent",
+        holder = self.service("holder", SHORT, "--if-absent",
                               at=[network.endpoints, "--dial-timeout=60s"])
         network.pause()
         self.await_value("")
@@ -207,7 +207,7 @@ class OfQuorate(OfBothServers, RegistrationCase):
     def test_a_restored_cluster_gets_the_key_again(self):
         self.start()
         snapshot = self.path("snapshot.db")
-        service = self.service("web", "--ttl=6")
+        service = self.service("web", SHORT)
         with paused(service.process):  # the snapshot has the lease, but not the key
             self.ctl(*self.at, "del", KEY)
             self.ctl(*self.at, "snapshot", "save", snapshot)

@@ -22,9 +22,11 @@ class RefreshTest(MemberCase):
     def check_renewal(self, member, lease):
         wait_for("the lease ages", lambda: remaining(member, lease) <= 597)
         before = remaining(member, lease)
-        self.assertEqual(refresh(member, "a").json(), {"ttl": 600, "lease": lease})
-        wait_for("the lease is young", lambda: remaining(member, lease) > before
-                 or refresh(member, "a").status != 200)
+
+        def is_renewed():  # on a busy machine, the lease may age again before it is read
+            self.assertEqual(refresh(member, "a").json(), {"ttl": 600, "lease": lease})
+            return remaining(member, lease) > before
+        wait_for("the lease is renewed", is_renewed)
 
     def test_a_refresh_is_not_a_write(self):
         member = self.single()

@@ -82,6 +82,7 @@ std::string common_name_in(const std::string& cert_file) {
 // A token takes precedence over a password, and both over a certificate.
 std::string user_in_words(const GlobalFlags& flags) {
   if (!flags.auth_jwt_token.empty()) return "The user of --auth-jwt-token";
+  if (flags.user.empty() && flags.cert.empty()) return "This client";
   if (flags.user.empty()) {
     const std::string name = common_name_in(flags.cert);
     return name.empty() ? "The user of --cert" : "The user " + go_quoted(name);
@@ -116,7 +117,9 @@ std::string keys_named_by(const Command& command, const std::vector<std::string>
   if (command.parent()->parent() != nullptr) return {};
   if (name == "import" || name == "make-mirror") {
     const std::string prefix = given_value(command, "--prefix");
-    return prefix.empty() ? "some of the keys" : prefix_in_words(prefix);
+    std::string copied = prefix.empty() ? "some of the keys" : prefix_in_words(prefix);
+    if (name == "make-mirror") copied += ", or the destination's user lacks one";
+    return copied;
   }
   const std::string first = args.empty() ? "" : args[0];
   if (name == "lock" || name == "elect") return prefix_in_words(first + '/');

@@ -160,6 +160,8 @@ class OfQuorate(OfBothServers, CulpritCase):
             "txn --file txn": f'the key "app/a", or {key}',
             "import keys.json --flatten --prefix x/": prefix,
             "lock x": prefix, "elect x me": prefix,
+            f"make-mirror --prefix x/ --dest-prefix y/ {self.server.url}":
+                f"{prefix}, or the destination's user lacks one",
             "lease revoke 7": "the keys of the lease 7", "lease list": "the keys of all leases"}
         for line, keys in lines.items():
             with self.subTest(line):

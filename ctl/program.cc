@@ -100,18 +100,20 @@ bool ends_before_value(Command& root, const std::vector<std::string>& words, boo
 std::vector<std::string> with_lease_id_last(const Command& command,
                                             std::vector<std::string> words) {
   if (command.about().use.find("<leaseID>") == std::string::npos) return words;
-  for (auto word = words.begin(); word != words.end() && *word != "--"; ++word) {
-    if (!word->starts_with('-')) continue;
-    if (parse_int(*word, 16) && (parse_int(word->substr(0, 2), 10) || word->size() == 16)) {
-      std::string id = std::move(*word);
-      words.erase(word);
-      if (std::ranges::count(words, "--") == 0) words.emplace_back("--");
-      words.push_back(std::move(id));
-      break;
+  std::vector<std::string> ids;
+  for (auto word = words.begin(); word != words.end() && *word != "--";) {
+    const bool has_dash = word->starts_with('-');
+    if (has_dash && parse_int(*word, 16) &&
+        (parse_int(word->substr(0, 2), 10) || word->size() == 16)) {
+      ids.push_back(std::move(*word));
+      word = words.erase(word);
+      continue;
     }
-    const auto flag = command.find_flag(*word);
-    if (flag && !flag->is_bool() && ++word == words.end()) break;
+    const auto flag = has_dash ? command.find_flag(*word) : std::nullopt;
+    if (++word != words.end() && flag && !flag->is_bool()) ++word;  // the flag's value
   }
+  if (!ids.empty() && std::ranges::count(words, "--") == 0) words.emplace_back("--");
+  words.insert(words.end(), ids.begin(), ids.end());
   return words;
 }
 

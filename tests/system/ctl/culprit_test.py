@@ -76,6 +76,10 @@ class OfBothServers:
         self.assertIn("line 2", done.stderr)
         self.ctl(*self.at, "lease", "revoke", "8", "9", "-w", "table", status=4)
         self.assertEqual(self.leases(), {8, 9})
+        for number in (-1, -2):
+            grant(self.server, number)
+        self.ctl(*self.at, "lease", "revoke", "-1", "8", "-2")
+        self.assertEqual(self.leases(), {9})
 
     def test_revoke_takes_the_output_of_list(self):
         self.start()

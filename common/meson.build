@@ -77,6 +77,9 @@ common_lib = static_library(
   'sys/bus_guard.cc',
   'sys/resources.cc',
   'sys/thread_call.cc',
+  'health.cc',
+  'text/figures.cc',
+  'text/shown.cc',
   include_directories : root_inc,
   dependencies : [
     boost_dep, fmt_dep, json_dep, precompiled_dep, resolv_dep, text_deps, threads_dep,
@@ -174,3 +177,4 @@ subdir('s3')
 subdir('json')
 subdir('kube')
 subdir('client')
+subdir('findings')

@@ -15,6 +15,7 @@ FOLDERS = {
     "common/cli": "common",
     "common/client": "common common/dial common/grpc common/http common/json proto",
     "common/dial": "common common/tls",
+    "common/findings": "common common/client proto",
     "common/grpc": "common common/dial",
     "common/http": "common common/dial",
     "common/kube": "common",
@@ -96,14 +97,13 @@ FOLDERS = {
               " server/bootstrap/probe server/runtime server/tcp_gateway server/wiring",
     # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/migrate,
     # ctl/offline and ctl/v2 include parts of the server, because they create data directories.
-    # ctl/overview shares the server's definition of health.
     "ctl/shell": "common common/cli common/pack",
     "ctl/contexts": "common common/cli ctl/shell",
     "ctl/v2": "common common/cli common/client common/dial common/http ctl/shell"
               " ctl/contexts server/datadir",
     "ctl/v3/output": "common common/kube proto ctl/shell ctl/v3/client",
     "ctl/v3/client": "common common/client common/dial common/grpc common/http proto ctl/shell"
-                     " common/kube server/backend_port",
+                     " common/kube",
     "ctl/v3": "common common/boltfile common/client common/dial proto ctl/shell ctl/v3/client"
               " common/pack common/s3 common/tls ctl/contexts ctl/v3/output",
     "ctl/offline": "common common/boltfile proto ctl/shell ctl/v3/output server/backup"
@@ -115,8 +115,7 @@ FOLDERS = {
     "ctl/keys": "common common/client proto ctl/browse ctl/shell ctl/v3 ctl/v3/client"
                 " ctl/offline ctl/v3/output",
     "ctl/overview": "common common/client common/dial common/grpc common/tls proto"
-                    " server/backend_port"
-                    " ctl/browse ctl/shell ctl/v3 ctl/v3/client server/membership",
+                    " common/findings ctl/browse ctl/shell ctl/v3 ctl/v3/client",
     "ctl/transfer": "common common/client common/pack ctl/shell ctl/v3 ctl/v3/client"
                     " common/boltfile ctl/browse ctl/v3/output",
     "ctl/completion": "common proto ctl/browse ctl/contexts ctl/shell ctl/v3 ctl/v3/client",
@@ -133,7 +132,7 @@ LIBRARIES = {
     "fmt/": "common ctl/migrate ctl/offline ctl/shell ctl/v2 ctl/v3 ctl/v3/client ctl/v3/output"
             " common/cli ctl/browse ctl/keys ctl/transfer scripts/packaging/static server/config"
             " common/s3 ctl/completion ctl/overview server/audit server/backup server/membership"
-            " ctl/contexts",
+            " common/findings ctl/contexts",
     "google/protobuf": "common ctl/v3/output server/auth server/v3 server/metrics",
     "nghttp2/": "common/grpc server/net",
     "nlohmann/": "common ctl/transfer server/bootstrap/discovery server/bootstrap/founding"

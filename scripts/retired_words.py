@@ -101,10 +101,10 @@ KEPT_IN = {
     "authority": ("common/grpc/", "common/text/url.cc", "ctl/v3/client/http_get.cc", "server/http/",
                   "server/net/http", "server/net/threads/", "server/v3/", "tests/unit/http/policy_",
                   "tests/unit/net/http", "tests/unit/net/relay_", "tests/unit/net/session_world.h",
-                  "ctl/overview/cluster_state.h", "ctl/overview/diagnosis.cc",
+                  "common/findings/cluster_state.h", "common/findings/diagnosis.cc",
                   "server/runtime/certificate_files."),
     # Released fields and values.
-    "damaged": ("ctl/overview/diagnosis.cc", "ctl/overview/gather.cc",
+    "damaged": ("common/findings/", "ctl/overview/gather.cc",
                 "server/ui/page/api/cluster.js", "server/v3/services/inspect/condition.cc"),
     "founders": ("server/bootstrap/probe/wire.cc",),
     "occasion": ("server/backup/snapshot_label.cc",),

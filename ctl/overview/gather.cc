@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "common/findings/overview_facts.h"
 #include "common/full_disk.h"
 #include "common/grpc/endpoint.h"
 #include "ctl/overview/links.h"
@@ -18,16 +19,15 @@
 #include "ctl/shell/text/go_number.h"
 #include "ctl/v3/client/status_alarms.h"
 #include "ctl/v3/context.h"
-#include "server/membership/health.h"
 
 namespace quorate::ctl::overview {
 namespace {
 
 namespace pb = etcdserverpb;
+using findings::OtherCluster;
 using Visits = std::list<Visit>;
 
 constexpr std::chrono::seconds kVisitTimeout{2};
-constexpr std::int64_t kNoQuota = std::int64_t{1} << 62;  // or more
 
 // ---- Asking
 
@@ -152,7 +152,7 @@ void take_metrics(std::string_view page, MemberState& member) {
   member.is_learner = gauge(page, "etcd_server_is_learner") == 1;
   member.size = gauge(page, "etcd_mvcc_db_total_size_in_bytes").value_or(0);
   member.size_in_use = gauge(page, "etcd_mvcc_db_total_size_in_use_in_bytes").value_or(0);
-  member.quota = gauge(page, "etcd_server_quota_backend_bytes").value_or(0);
+  member.set_quota(gauge(page, "etcd_server_quota_backend_bytes").value_or(0));
   member.clients_shed = gauge(page, "quorate_client_connections_shed_lately").value_or(0);
   for (const Metric& metric : metrics_named(page, "quorate_disk_available_bytes")) {
     member.is_disk_full = metric.value < kDiskSpaceMin;  // false for NaN: not measured yet
@@ -170,7 +170,7 @@ void take_metrics(std::string_view page, MemberState& member) {
   }
   const auto term = gauge(page, "quorate_raft_last_term");
   const auto index = gauge(page, "quorate_raft_last_index");
-  if (term && index) member.position = LogPosition{*term, *index};
+  if (term && index) member.position = findings::LogPosition{*term, *index};
 }
 
 void take_status(const pb::StatusResponse& status, MemberState& member) {
@@ -188,71 +188,7 @@ void take_status(const pb::StatusResponse& status, MemberState& member) {
   }
   member.size = status.dbsize();
   member.size_in_use = status.dbsizeinuse();
-  if (status.dbsizequota() != 0) member.quota = status.dbsizequota();
-}
-
-// The endpoint may serve no metrics. But earlier releases report most of this only there.
-void take_own_view(const quoratepb::MemberView& view, MemberState& member) {
-  member.is_corrupt |= view.damaged();
-  member.is_disk_full |= view.disk_full();
-  member.has_read_errors |= view.read_errors();
-  member.has_moved_data |= view.data_moved();
-  member.has_unused_password |= view.root_password_unused();
-  member.lacks_client_memory |= view.reads_wait();
-  member.clients_shed = std::max(member.clients_shed, view.clients_shed());
-  if (view.disk_stalled()) {
-    member.wal_wait_seconds =
-        std::max<std::int64_t>(member.wal_wait_seconds, membership::kStallSeconds);
-  }
-}
-
-void take_overview(const quoratepb::OverviewResponse& overview, MemberState& member) {
-  for (const quoratepb::MemberView& each : overview.members()) {
-    if (each.id() == member.id) take_own_view(each, member);
-  }
-  member.is_quorate = true;
-  member.version = overview.version();
-  member.has_leader = overview.leader() != 0;
-  member.is_leader = overview.leader() == member.id;
-  member.is_starting = overview.starting();
-  member.size = overview.db_size();
-  member.size_in_use = overview.db_size_in_use();
-  member.quota = overview.quota();
-  member.compacts_by_size = overview.compacts_by_size();
-  member.is_full_of_live_data = overview.full_of_live_data();
-  member.history_limit = overview.history_limit();
-  member.gap_bytes = overview.db_gap_bytes();
-  member.repack_obstacle = overview.repack_obstacle();
-  for (const auto& kept : overview.kept_backends())
-    member.kept_backends[kept.path()] = kept.bytes();
-  member.uptime_seconds = overview.uptime_seconds();
-  member.audit_lines_lost = overview.audit_lines_lost();
-  if (!overview.certificates().empty()) member.certificates.clear();
-  for (const quoratepb::CertificateView& view : overview.certificates()) {
-    member.certificates.push_back({view.purpose(), view.subject(), view.not_after()});
-  }
-  const quoratepb::BackupView& view = overview.backup();
-  Backup backup;
-  backup.interval_seconds = view.interval_seconds();
-  if (view.last_time() != 0) {
-    backup.age_seconds = std::max<std::int64_t>(overview.time() - view.last_time(), 0);
-  }
-  backup.revision = view.last_revision();
-  backup.bytes = view.last_bytes();
-  backup.error = view.last_error();
-  if (view.continuous()) backup.archived_revision = view.archived_revision();
-  if (view.has_bucket()) {
-    const quoratepb::BucketView& bucket = view.bucket();
-    backup.bucket = {bucket.url(),
-                     bucket.interval_seconds(),
-                     bucket.continuous(),
-                     bucket.encrypted(),
-                     bucket.restorable() ? std::optional{bucket.age_seconds()} : std::nullopt,
-                     bucket.revision(),
-                     bucket.error(),
-                     bucket.encryption_dropped()};
-  }
-  member.backup = backup;
+  if (status.dbsizequota() != 0) member.set_quota(status.dbsizequota());
 }
 
 MemberState state_of(const Visit& visit) {
@@ -264,12 +200,12 @@ MemberState state_of(const Visit& visit) {
   if (!member.responds) {
     member.is_waiting = visit.is_waiting();
     member.error = visit.error();
+    member.error_advice = visit.error_advice();
     return member;
   }
   take_metrics(visit.metrics(), member);
   if (visit.status) take_status(*visit.status, member);
   if (visit.overview) take_overview(*visit.overview, member);
-  if (member.quota < 0 || member.quota >= kNoQuota) member.quota = 0;
   member.serves = visit.serves;
   return member;
 }
@@ -401,11 +337,9 @@ MemberState listed_state(const pb::Member& listed, const Visit* visit, const Vis
   if (!best.overview) return member;
   for (const quoratepb::MemberView& view : best.overview->members()) {
     if (view.id() != member.id) continue;
-    member.is_connected = view.connected();
-    member.is_read_replica = view.read_replica();
-    // A leader of etcd or of an earlier release promotes nobody, whatever a follower has noted.
-    member.will_be_promoted = view.auto_promote() && best.overview->leader() == best.member_id();
-    if (view.lag_known() && view.connected()) member.lag = view.lag_entries();
+    take_peer_view(view, member);
+    // A leader of etcd promotes nobody, whatever a follower has noted.
+    member.will_be_promoted &= best.overview->leader() == best.member_id();
   }
   return member;
 }
@@ -415,19 +349,9 @@ void take_store(const Visit& best, ClusterState& state) {
   if (best.status) {
     state.revision = best.status->header().revision();
     state.compact_revision = gauge(best.metrics(), "etcd_debugging_mvcc_compact_revision");
-    state.alarms = v3::alarms_in(*best.status);
+    for (const std::string& alarm : v3::alarms_in(*best.status)) state.alarms.insert(alarm);
   }
-  if (best.overview) {
-    state.revision = best.overview->header().revision();
-    state.compact_revision = best.overview->compact_revision();
-    state.keys = best.overview->keys();
-    state.leases = best.overview->leases();
-    for (const pb::AlarmMember& alarm : best.overview->alarms()) {
-      state.alarms.push_back(pb::AlarmType_Name(alarm.alarm()));
-    }
-  }
-  std::ranges::sort(state.alarms);
-  state.alarms.erase(std::unique(state.alarms.begin(), state.alarms.end()), state.alarms.end());
+  if (best.overview) take_store_view(*best.overview, state);
 }
 
 void add_watchers(const Visit& visit, ClusterState& state) {
@@ -469,7 +393,7 @@ ClusterState put_together(Visits& visits, const std::vector<std::string>& endpoi
 
 }  // namespace
 
-Outcome<ClusterState> gather(v3::Context& context, Detail detail) {
+Outcome<Gathered> gather(v3::Context& context, Detail detail) {
   ProgressLine progress{context.err()};
   progress.show("asking the members");
   std::string login_error;
@@ -477,12 +401,12 @@ Outcome<ClusterState> gather(v3::Context& context, Detail detail) {
   if (!config) return config.error();
   Visits visits;
   if (const auto done = visit_all(context, *config, detail, visits); !done) return done.error();
-  ClusterState state = put_together(visits, config->endpoints);
-  state.login_error = std::move(login_error);
+  Gathered all{put_together(visits, config->endpoints)};
+  all.state.login_error = std::move(login_error);
   if (detail == Detail::report) {
-    for (const Visit& visit : visits) state.facts.push_back(visit.facts());
+    for (const Visit& visit : visits) all.facts.push_back(visit.facts());
   }
-  return state;
+  return all;
 }
 
 }  // namespace quorate::ctl::overview

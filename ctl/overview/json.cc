@@ -6,6 +6,9 @@
 namespace quorate::ctl::overview {
 namespace {
 
+using findings::Backup, findings::Bucket, findings::ClusterState, findings::MemberState;
+using findings::Diagnosis, findings::Finding;
+
 json::Object ascii_object() {
   return json::Object{json::Escape::non_ascii};
 }
@@ -13,11 +16,6 @@ json::Object ascii_object() {
 template <class T>
 std::optional<T> null_unless(bool is_known, T value) {
   return is_known ? std::optional{std::move(value)} : std::nullopt;
-}
-
-const char* health_name(Health health) {
-  if (health == Health::healthy) return "healthy";
-  return health == Health::warning ? "warning" : "failing";
 }
 
 json::Object bucket_json(const Bucket& bucket) {
@@ -56,7 +54,7 @@ json::Object member_json(const MemberState& member) {
       .add("lag_entries", member.lag)
       .add("certificates", json::each(member.certificates, certificate_json));
   if (!member.responds) return out.add("error", member.error);
-  const LogPosition last = member.position.value_or(LogPosition{});
+  const auto last = member.position.value_or(findings::LogPosition{});
   out.add("server", member.is_quorate ? "quorate" : "etcd")
       .add("version", member.version)
       .add("last_term", null_unless(member.position.has_value(), last.term))
@@ -72,7 +70,7 @@ json::Object member_json(const MemberState& member) {
 
 json::Object finding_json(const Finding& finding) {
   return ascii_object()
-      .add("level", finding.health == Health::healthy ? "remark" : health_name(finding.health))
+      .add("level", level_name(finding))
       .add("kind", finding.kind)
       .add("problem", finding.problem)
       .add("advice", finding.advice);
@@ -107,6 +105,7 @@ json::Object space_json(json::Object out, const Space& space, const Usage& usage
 }  // namespace
 
 std::string status_json(const ClusterState& state, const Diagnosis& diagnosis) {
+  const std::vector<std::string> alarms{state.alarms.begin(), state.alarms.end()};
   return ascii_object()
       .add("health", health_name(diagnosis.health))
       .add("summary", diagnosis.headline)
@@ -114,7 +113,7 @@ std::string status_json(const ClusterState& state, const Diagnosis& diagnosis) {
       .add("survivor", diagnosis.survivor)
       .add("findings", json::each(diagnosis.findings, finding_json))
       .add("members", json::each(state.members, member_json))
-      .add("alarms", null_unless(state.revision.has_value(), state.alarms))
+      .add("alarms", null_unless(state.revision.has_value(), alarms))
       .add("revision", state.revision)
       .add("compact_revision", state.compact_revision)
       .add("keys", state.keys)

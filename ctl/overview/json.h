@@ -4,13 +4,14 @@
 
 #include <string>
 
-#include "ctl/overview/diagnosis.h"
+#include "common/findings/diagnosis.h"
 #include "ctl/overview/load.h"
 #include "ctl/overview/space.h"
 
 namespace quorate::ctl::overview {
 
-[[nodiscard]] std::string status_json(const ClusterState& state, const Diagnosis& diagnosis);
+[[nodiscard]] std::string status_json(const findings::ClusterState& state,
+                                      const findings::Diagnosis& diagnosis);
 [[nodiscard]] std::string load_json(const Load& load);
 [[nodiscard]] std::string usage_json(const Usage& usage);
 

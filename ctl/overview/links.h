@@ -1,4 +1,4 @@
-// Finds out which voters can dial each other (server/membership/health.h).
+// Finds out which voters can dial each other (common/health.h).
 //
 // The evidence on whether a can dial b, the best first:
 //
@@ -11,11 +11,12 @@
 
 #include <vector>
 
-#include "ctl/overview/cluster_state.h"
+#include "common/findings/cluster_state.h"
 
 namespace quorate::ctl::overview {
 
 class Visit;
+using findings::MemberState;
 
 // Sets `dials` of the voters. For a voter that does not respond, a fresh poll also sets
 // `is_connected`, `is_vouched_for` and `is_unfit`. `visits` has one for each member that responds.

@@ -60,11 +60,12 @@ std::string report_section(const EndpointFacts& facts, std::string_view title,
 
 }  // namespace
 
-std::string report_text(const ClusterState& state, const Diagnosis& diagnosis) {
-  std::string text = fmt::format("Report of quoratectl {} on {}, {}\n\n{}", project_version(),
-                                 kPlatform, rfc3339(Clock::Wall{std::chrono::seconds{state.now}}),
-                                 status_text(state, diagnosis, Style{}));
-  for (const EndpointFacts& facts : state.facts) {
+std::string report_text(const Gathered& all, const findings::Diagnosis& diagnosis) {
+  std::string text =
+      fmt::format("Report of quoratectl {} on {}, {}\n\n{}", project_version(), kPlatform,
+                  rfc3339(Clock::Wall{std::chrono::seconds{all.state.now}}),
+                  status_text(all.state, diagnosis, Style{}));
+  for (const EndpointFacts& facts : all.facts) {
     text += facts.settings.empty()
                 ? report_section(facts, "command line, without variables and files",
                                  setting_lines(facts.command_line))
@@ -76,7 +77,7 @@ std::string report_text(const ClusterState& state, const Diagnosis& diagnosis) {
     text += report_section(facts, "responses", responses);
   }
   // The metrics are long, so they come last.
-  for (const EndpointFacts& facts : state.facts) {
+  for (const EndpointFacts& facts : all.facts) {
     text += report_section(facts, "metrics", metric_lines(facts.metrics));
   }
   return text;

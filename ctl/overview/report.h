@@ -3,12 +3,12 @@
 
 #include <string>
 
-#include "ctl/overview/cluster_state.h"
-#include "ctl/overview/diagnosis.h"
+#include "common/findings/diagnosis.h"
+#include "ctl/overview/gather.h"
 
 namespace quorate::ctl::overview {
 
-// Requires: `state` was gathered with Detail::report.
-[[nodiscard]] std::string report_text(const ClusterState& state, const Diagnosis& diagnosis);
+// Requires: `all` was gathered with Detail::report.
+[[nodiscard]] std::string report_text(const Gathered& all, const findings::Diagnosis& diagnosis);
 
 }  // namespace quorate::ctl::overview

@@ -70,32 +70,4 @@ std::string padded(const std::string& text, std::size_t width) {
   return text + std::string(width - std::min(width, columns_of(text)), ' ');
 }
 
-std::string latency_text(std::optional<double> seconds) {
-  if (!seconds) return "-";
-  if (*seconds >= 0.9995) return fmt::format("{:.1f} s", *seconds);
-  return fmt::format("{:.{}f} ms", *seconds * 1000, *seconds < 0.001 ? 2 : *seconds < 0.01 ? 1 : 0);
-}
-
-std::string count_text(std::int64_t count) {
-  return fmt::format("{}", fmt::group_digits(std::max<std::int64_t>(count, 0)));
-}
-
-std::string counted(std::int64_t count, std::string_view noun) {
-  return fmt::format("{} {}{}", count_text(count), noun, count == 1 ? "" : "s");
-}
-
-std::string bytes_text(std::int64_t bytes) {
-  return size_text(static_cast<std::uint64_t>(std::max<std::int64_t>(bytes, 0)));
-}
-
-std::string span_text(std::int64_t seconds) {
-  constexpr std::int64_t kMinute = 60;
-  constexpr std::int64_t kHour = 60 * kMinute;
-  constexpr std::int64_t kDay = 24 * kHour;
-  if (seconds < 2 * kMinute) return counted(seconds, "second");
-  if (seconds < 2 * kHour) return counted(seconds / kMinute, "minute");
-  if (seconds < 2 * kDay) return counted(seconds / kHour, "hour");
-  return counted(seconds / kDay, "day");
-}
-
 }  // namespace quorate::ctl::overview

@@ -1,14 +1,14 @@
-// Text for people: safe names, figures, bars and colours. Pure.
+// Text for people: safe names, bars and colours. Pure.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "ctl/shell/text/shown.h"
+#include "common/text/figures.h"
+#include "common/text/shown.h"
 
 namespace quorate::ctl::overview {
 
@@ -34,11 +34,5 @@ struct Style {
 [[nodiscard]] std::string cut(std::string_view text, std::size_t width);
 // Fills the text up with blanks on its right.
 [[nodiscard]] std::string padded(const std::string& text, std::size_t width);
-
-[[nodiscard]] std::string count_text(std::int64_t count);                      // "1,234"
-[[nodiscard]] std::string counted(std::int64_t count, std::string_view noun);  // "1 key", "2 keys"
-[[nodiscard]] std::string bytes_text(std::int64_t bytes);                      // "25 kB"
-[[nodiscard]] std::string span_text(std::int64_t seconds);                     // "3 hours"
-[[nodiscard]] std::string latency_text(std::optional<double> seconds);         // "1.5 ms", "-"
 
 }  // namespace quorate::ctl::overview

@@ -17,7 +17,7 @@ namespace {
 
 // The usual status of an error is 1, which here would say that the cluster works.
 Failure without_diagnosis(Failure failure) {
-  if (failure.status == kExitError) failure.status = static_cast<int>(Health::failing);
+  if (failure.status == kExitError) failure.status = static_cast<int>(findings::Health::failing);
   return failure;
 }
 
@@ -59,24 +59,24 @@ class StatusCommand final : public v3::ClientCommand {
     }
     const auto output = output_of(context);
     if (!output) return without_diagnosis(output.error());
-    const auto state = gather(context, report_.empty() ? Detail::status : Detail::report);
-    if (!state) return without_diagnosis(state.error());
-    const Diagnosis diagnosis = judge(*state, certificate_days_);
+    const auto all = gather(context, report_.empty() ? Detail::status : Detail::report);
+    if (!all) return without_diagnosis(all.error());
+    const findings::Diagnosis diagnosis = judge(all->state, certificate_days_);
     if (report_.empty() || !PartFile::is_standard_output(report_)) {
-      context.out() << (output->is_json ? status_json(*state, diagnosis)
-                                        : status_text(*state, diagnosis, output->style));
+      context.out() << (output->is_json ? status_json(all->state, diagnosis)
+                                        : status_text(all->state, diagnosis, output->style));
     }
     if (!report_.empty()) {
-      if (const Status saved = save_report(report_, report_text(*state, diagnosis)); !saved) {
+      if (const Status saved = save_report(report_, report_text(*all, diagnosis)); !saved) {
         return without_diagnosis({kExitError, saved.error().message});
       }
     }
-    if (diagnosis.health == Health::healthy) return {};
+    if (diagnosis.health == findings::Health::healthy) return {};
     return Failure{static_cast<int>(diagnosis.health), {}};
   }
 
  private:
-  std::int64_t certificate_days_ = 30;
+  std::int64_t certificate_days_ = findings::kCertificateDays;
   std::string report_;
 };
 

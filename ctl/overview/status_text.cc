@@ -11,6 +11,9 @@
 namespace quorate::ctl::overview {
 namespace {
 
+using findings::Backup, findings::Bucket, findings::ClusterState, findings::MemberState;
+using findings::Diagnosis, findings::Finding, findings::Health;
+
 constexpr std::size_t kLabelColumns = 14;
 constexpr std::size_t kNameColumnsMax = 22;
 constexpr std::size_t kSpaceBarColumns = 20;
@@ -158,13 +161,13 @@ std::string certificates_fact(const ClusterState& state) {
   std::optional<std::int64_t> first;
   bool has_etcd = false;
   for (const MemberState& member : state.members) {
-    for (const Certificate& certificate : member.certificates) {
+    for (const findings::Certificate& certificate : member.certificates) {
       first = std::min(first.value_or(certificate.not_after), certificate.not_after);
       has_etcd = has_etcd || !member.is_quorate;
     }
   }
   if (!first) return {};
-  return "the first " + ending_text(*first - state.now) +
+  return "the first " + findings::ending_text(*first - state.now) +
          (has_etcd ? "; etcd does not expose its peer certificates" : "");
 }
 

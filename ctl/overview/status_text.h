@@ -3,12 +3,12 @@
 
 #include <string>
 
-#include "ctl/overview/diagnosis.h"
+#include "common/findings/diagnosis.h"
 #include "ctl/overview/screen.h"
 
 namespace quorate::ctl::overview {
 
-[[nodiscard]] std::string status_text(const ClusterState& state, const Diagnosis& diagnosis,
-                                      const Style& style);
+[[nodiscard]] std::string status_text(const findings::ClusterState& state,
+                                      const findings::Diagnosis& diagnosis, const Style& style);
 
 }  // namespace quorate::ctl::overview

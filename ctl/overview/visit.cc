@@ -11,6 +11,7 @@
 #include "ctl/overview/metrics_page.h"
 #include "ctl/shell/text/go_number.h"
 #include "ctl/v3/client/http_get.h"
+#include "ctl/v3/next_step.h"
 
 namespace quorate::ctl::overview {
 namespace {
@@ -18,10 +19,10 @@ namespace {
 const client::CallOptions kFailingFast{.deadline = {}, .fails_fast = true};
 
 // Notes the server's own certificate, also one that is refused.
-dial::TlsHooks noting(std::optional<Certificate>& noted) {
+dial::TlsHooks noting(std::optional<findings::Certificate>& noted) {
   return {.review = [&noted](const tls::Verification& server) {
     const tls::Certificate& own = server.presented.front();
-    noted = Certificate{"client", own.subject(), own.not_after()};
+    noted = findings::Certificate{"client", own.subject(), own.not_after()};
   }};
 }
 
@@ -150,6 +151,20 @@ EndpointFacts Visit::facts() const {
 std::string Visit::error() const {
   if (is_waiting()) return "the machine is not a member yet";
   return v3::reason_of(error_.value_or(Error{Code::deadline_exceeded, ""}));
+}
+
+std::string Visit::error_advice() const {
+  if (is_of_tls(connect_failure()) || connect_failure() == ConnectFailure::closed) {
+    return "Check the scheme of the endpoint (http or https), and --cacert, --cert and --key. "
+           "The server log may say why it rejects connections.";
+  }
+  const Code code = error_ ? error_->code : Code::deadline_exceeded;
+  // A peer port responds with 404, which gRPC turns into this code.
+  if (code == Code::unimplemented) return std::string{v3::kPeerPortAdvice};
+  std::string advice = "Check that the server runs, and that --endpoints names it.";
+  if (code != Code::deadline_exceeded) return advice;
+  return advice +
+         " A machine that waits with --join does not respond yet; its server log says why.";
 }
 
 }  // namespace quorate::ctl::overview

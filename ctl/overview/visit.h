@@ -7,7 +7,7 @@
 #include <string>
 
 #include "common/client/round.h"
-#include "ctl/overview/cluster_state.h"
+#include "ctl/overview/gather.h"
 #include "ctl/v3/client/client.h"
 #include "proto/inspect.pb.h"
 
@@ -31,6 +31,7 @@ class Visit {
   [[nodiscard]] bool is_waiting() const;
   // Why the status, or else the list of members, has not come.
   [[nodiscard]] std::string error() const;
+  [[nodiscard]] std::string error_advice() const;
   [[nodiscard]] ConnectFailure connect_failure() const {
     return error_ ? error_->connect_failure : ConnectFailure::none;
   }
@@ -42,8 +43,8 @@ class Visit {
   // An overview for which the member has asked its peers. Only Quorate with other voters has one.
   std::optional<quoratepb::OverviewResponse> poll;
   std::optional<bool> serves;
-  std::optional<Certificate> certificate;  // that the endpoint has presented
-  bool is_of_other_cluster = false;        // set by the owner, once all visits are over
+  std::optional<findings::Certificate> certificate;  // that the endpoint has presented
+  bool is_of_other_cluster = false;                  // set by the owner, once all visits are over
 
  private:
   template <class Request, class Response>

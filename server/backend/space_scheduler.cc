@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "common/ensure.h"
+#include "common/repack_rule.h"
 #include "common/space_thresholds.h"
-#include "server/backend_port/repack_rule.h"
 
 namespace quorate::backend::scheduling {
 namespace {
@@ -25,7 +25,7 @@ constexpr std::chrono::hours kCorruptionBackoff{1};    // each attempt would cau
 constexpr std::chrono::milliseconds kObstaclePause{10};
 
 bool has_worthwhile_gaps(const replica::BackendSize& size) {
-  return replica::is_repack_worthwhile(size.used_bytes, size.gap_bytes);
+  return is_repack_worthwhile(size.used_bytes, size.gap_bytes);
 }
 
 // The part of the file that the next complete checkpoint cuts off.
@@ -36,8 +36,8 @@ std::int64_t held_bytes(const Turn& facts) {
 bool has_little_left(const Turn& facts, std::int64_t free_page_bytes) {
   const replica::BackendSize& size = facts.size;
   return !has_worthwhile_gaps(size) &&
-         !replica::is_repack_worthwhile(size.allocated_bytes,
-                                        size.gap_bytes + free_page_bytes + held_bytes(facts));
+         !is_repack_worthwhile(size.allocated_bytes,
+                               size.gap_bytes + free_page_bytes + held_bytes(facts));
 }
 
 bool has_reader(const Turn& facts) {
@@ -263,8 +263,7 @@ Obstacle Scheduler::find_obstacle(const Turn& facts, Purpose purpose) const {
 // write fails for that, because such gaps do not count against the quota
 // (Quota::excused_gap_bytes).
 void Scheduler::conclude(const Turn& facts, Obstacle obstacle) {
-  const bool is_held =
-      request_ && replica::is_repack_worthwhile(facts.file_bytes, held_bytes(facts));
+  const bool is_held = request_ && is_repack_worthwhile(facts.file_bytes, held_bytes(facts));
   const Obstacle holder = is_held ? find_reader(facts) : Obstacle::none;
   if (!is_repack_due_ && !is_request<Repacking>()) obstacle = holder;
   if (obstacle == Obstacle::none) {

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "common/repack_rule.h"
 #include "common/space_thresholds.h"
-#include "server/backend_port/repack_rule.h"
 
 namespace quorate::backend {
 namespace {
@@ -100,8 +100,7 @@ bool has_space_for_repack(const replica::BackendSize& size, std::uint64_t free_d
 bool is_repack_due_for_disk(const replica::BackendSize& size, std::uint64_t free_disk_bytes) {
   const std::int64_t left_bytes = capped(free_disk_bytes) - kWriteBytes - bytes_of_copy(size, 0);
   return left_bytes < 2 * size.used_bytes &&
-         replica::is_repack_due(size.used_bytes, size.gap_bytes,
-                                std::max(left_bytes, size.used_bytes / 10));
+         is_repack_due(size.used_bytes, size.gap_bytes, std::max(left_bytes, size.used_bytes / 10));
 }
 
 void VacuumPolicy::note_write(const replica::BackendSize& size) {
@@ -154,7 +153,7 @@ bool VacuumPolicy::stays_fragmented(Time now) const {
 
 bool VacuumPolicy::wants_repack(const replica::BackendSize& size) const {
   return quota_bytes_ > 0 && size.used_bytes >= quota_bytes_ / 4 * 3 &&
-         replica::is_repack_due(size.used_bytes, size.gap_bytes, quota_bytes_ - size.used_bytes);
+         is_repack_due(size.used_bytes, size.gap_bytes, quota_bytes_ - size.used_bytes);
 }
 
 std::optional<std::int64_t> VacuumPolicy::decide(const Facts& facts) {

@@ -2,7 +2,6 @@
 membership_lib = static_library(
   'membership',
   'downgrade.cc',
-  'health.cc',
   'ids.cc',
   'initial_cluster.cc',
   'leader_links.cc',

@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "server/membership/health.h"
+#include "common/health.h"
 
 namespace quorate::membership {
 

@@ -70,11 +70,11 @@ void HealthPoll::ask_condition(MemberId member) {
   });
 }
 
-std::vector<membership::VoterLink> HealthPoll::links_by_streams() const {
+std::vector<VoterLink> HealthPoll::links_by_streams() const {
   const auto peers = transport_.peers();
   const auto progress = replica_.node().progress();
   const std::uint64_t commit = replica_.node().commit_index().value();
-  std::vector<membership::VoterLink> links;
+  std::vector<VoterLink> links;
   for (const membership::Member& member : replica_.state().members().list()) {
     if (member.is_learner || member.id == replica_.config().id) continue;
     const auto peer = std::ranges::find(peers, member.id, &peer::Transport::PeerState::id);
@@ -95,7 +95,7 @@ void HealthPoll::finish() {
   ++round_;
   deadline_.cancel();
   v3::Inspection::Poll poll{.voters = links_by_streams(), .conditions = {}};
-  for (membership::VoterLink& voter : poll.voters) {
+  for (VoterLink& voter : poll.voters) {
     const Responses& told = responses_[voter.id];
     voter.responds = told.has_position;
     voter.is_fit = !told.is_behind && told.readiness != v3::kMemberUnfit;

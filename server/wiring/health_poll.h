@@ -1,4 +1,4 @@
-// Gathers the evidence on the cluster's health (server/membership/health.h) from the other members.
+// Gathers the evidence on the cluster's health (common/health.h) from the other members.
 #pragma once
 
 #include <cstddef>
@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "common/health.h"
 #include "common/sys/event_loop.h"
-#include "server/membership/health.h"
 #include "server/peer/transport.h"
 #include "server/replica/replica.h"
 #include "server/v3/rpc/inspection.h"
@@ -26,7 +26,7 @@ class HealthPoll {
 
   // The other voters, without a poll. A stream outlasts its link by up to five seconds, and only
   // the leader knows which voters lag.
-  [[nodiscard]] std::vector<membership::VoterLink> links_by_streams() const;
+  [[nodiscard]] std::vector<VoterLink> links_by_streams() const;
 
  private:
   struct Responses {

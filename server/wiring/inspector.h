@@ -35,11 +35,11 @@ class Inspector final : public v3::Inspection {
       std::span<const RowNumber> rows, const std::atomic<bool>& is_cancelled) const override;
   void refresh(Callback<void()> done) override;
   void ask_members(Polled done) override { poll_.ask(std::move(done)); }
-  [[nodiscard]] std::vector<membership::VoterLink> links_by_streams() const override {
+  [[nodiscard]] std::vector<VoterLink> links_by_streams() const override {
     return poll_.links_by_streams();
   }
   [[nodiscard]] bool is_wal_stalled() const override {
-    return runtime_.metrics.disk.wal_wait.value() >= membership::kStallSeconds;
+    return runtime_.metrics.disk.wal_wait.value() >= kStallSeconds;
   }
   void describe_self(quoratepb::MemberView& self) const override;
   void describe(quoratepb::OverviewResponse& response) const override;

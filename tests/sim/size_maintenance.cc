@@ -22,10 +22,10 @@
 #include <string>
 #include <utility>
 
+#include "common/repack_rule.h"
 #include "common/rng.h"
 #include "common/space_thresholds.h"
 #include "server/backend/space_scheduler.h"
-#include "server/backend_port/repack_rule.h"
 #include "server/replica/storage/size_compaction.h"
 
 namespace quorate::sim {
@@ -57,9 +57,7 @@ struct File {
   [[nodiscard]] std::int64_t rows() const { return live + history + doomed; }
   [[nodiscard]] std::int64_t used() const { return rows() + gaps; }
   [[nodiscard]] std::int64_t bytes() const { return used() + free_pages + held; }
-  [[nodiscard]] bool has_worthwhile_gaps() const {
-    return replica::is_repack_worthwhile(used(), gaps);
-  }
+  [[nodiscard]] bool has_worthwhile_gaps() const { return is_repack_worthwhile(used(), gaps); }
   [[nodiscard]] replica::BackendSize size() const {
     return {.allocated_bytes = used() + free_pages, .used_bytes = used(), .gap_bytes = gaps};
   }
@@ -333,8 +331,8 @@ class Member {
   }
 
   Event copy_rows(std::int64_t bytes_max) {
-    const bool frees_little = !scheduler_.is_repack_due() &&
-                              !replica::is_repack_worthwhile(file_.used(), file_.free_pages);
+    const bool frees_little =
+        !scheduler_.is_repack_due() && !is_repack_worthwhile(file_.used(), file_.free_pages);
     if (!copy_) {
       require(!frees_little || !requests_.empty(), "a repack that frees little is retried");
       copy_ = Copy{.clean_through = compactions_};

@@ -8,10 +8,10 @@
 #include <fmt/format.h>
 
 #include "common/fs/descriptor.h"
+#include "common/repack_rule.h"
 #include "ctl/shell/text/text.h"
 #include "ctl/v3/client/error_text.h"
 #include "ctl/v3/client/http_get.h"
-#include "server/backend_port/repack_rule.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -91,7 +91,7 @@ Reclaimable read_reclaimable(Client& client, std::chrono::nanoseconds timeout) {
   Reclaimable found;
   // By then, the store has grown to its quota.
   const std::int64_t full_bytes = overview->quota() + overview->db_gap_bytes();
-  if (replica::is_repack_worthwhile(full_bytes, overview->db_gap_bytes())) {
+  if (is_repack_worthwhile(full_bytes, overview->db_gap_bytes())) {
     found.gap_bytes = overview->db_gap_bytes();
   }
   if (!overview->compacts_by_size()) return found;

@@ -13,9 +13,9 @@
 #include "common/client/errors.h"
 #include "common/client/round.h"
 #include "common/json/reader.h"
+#include "common/text/dialed_url.h"
 #include "common/text/hex.h"
 #include "server/bootstrap/probe/wire.h"
-#include "server/membership/dialed_url.h"
 #include "server/peer/base/position.h"
 #include "server/peer/clients/member_lists.h"
 
@@ -186,7 +186,7 @@ struct Prober::State {
 
   void get_from_peer(const Url& url, std::string_view path,
                      Callback<void(const Result<http::Response>&)> then) {
-    get(membership::dialed_url(url), options.as_peer, path, std::move(then));
+    get(dialed_url(url), options.as_peer, path, std::move(then));
   }
 
   void send(const Url& url, const http::ClientOptions& how, http::Request request,

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "server/membership/dialed_url.h"
+#include "common/text/dialed_url.h"
 
 namespace quorate::peer {
 
@@ -26,8 +26,7 @@ void Addresses::set(const std::vector<std::string>& urls) {
     const http::ClientOptions options{.tls = context_.options.tls,
                                       .tls_hooks = context_.options.tls_hooks,
                                       .connect_timeout = context_.options.dial_timeout};
-    clients_.push_back(
-        std::make_shared<http::Client>(context_.loop, membership::dialed_url(*url), options));
+    clients_.push_back(std::make_shared<http::Client>(context_.loop, dialed_url(*url), options));
   }
 }
 

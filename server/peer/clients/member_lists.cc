@@ -4,8 +4,8 @@
 
 #include "common/client/round.h"
 #include "common/json/reader.h"
+#include "common/text/dialed_url.h"
 #include "common/text/hex.h"
-#include "server/membership/dialed_url.h"
 #include "server/membership/member_json.h"
 
 namespace quorate::peer {
@@ -23,7 +23,7 @@ std::vector<Response> ask_all(const Question& question, const char* path, Parse 
   std::vector<Response> responses;
   client::Round round{loop, question.timeout};
   for (const Url& url : question.urls) {
-    const http::Origin origin = http::origin_of(membership::dialed_url(url));
+    const http::Origin origin = http::origin_of(dialed_url(url));
     round.get(origin, question.options, path, [&](const Result<http::Response>& got) {
       if (!got && question.failed) question.failed(url, got.error());
       if (auto reply = got ? parse(*got) : std::nullopt) responses.push_back(*std::move(reply));

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "common/full_disk.h"
-#include "server/backend_port/repack_rule.h"
+#include "common/repack_rule.h"
 #include "server/replica/apply/space.h"
 #include "server/replica/base/errors.h"
 #include "server/replica/core/proposer.h"

@@ -6,7 +6,7 @@
 
 #include "common/ensure.h"
 #include "common/full_disk.h"
-#include "server/backend_port/repack_rule.h"
+#include "common/repack_rule.h"
 
 namespace quorate::replica {
 namespace {

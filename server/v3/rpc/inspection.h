@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "common/callback.h"
+#include "common/health.h"
 #include "common/result.h"
 #include "server/inspect/busiest.h"
-#include "server/membership/health.h"
 #include "server/replica/read/read_gate.h"
 #include "server/v3/rpc/method.h"
 
@@ -47,14 +47,14 @@ class Inspection {
   // Looks at the files of the certificates, on another thread.
   virtual void refresh(Callback<void()> done) = 0;
   struct Poll {
-    std::vector<membership::VoterLink> voters;  // without this member
+    std::vector<VoterLink> voters;  // without this member
     // See server/v3/services/inspect/condition.h. Empty for a member that has sent none in time.
     std::vector<std::string> conditions;
   };
   using Polled = Callback<void(const Poll&)>;
   virtual void ask_members(Polled done) = 0;
   // The other voters, as far as this member knows them without asking.
-  [[nodiscard]] virtual std::vector<membership::VoterLink> links_by_streams() const = 0;
+  [[nodiscard]] virtual std::vector<VoterLink> links_by_streams() const = 0;
   [[nodiscard]] virtual bool is_wal_stalled() const = 0;
   // Adds the warnings about the data directory, the root password and shed clients.
   virtual void describe_self(quoratepb::MemberView& self) const = 0;

@@ -4,9 +4,9 @@
 
 #include <doctest/doctest.h>
 
+#include "common/repack_rule.h"
 #include "common/rng.h"
 #include "server/backend/vacuum.h"
-#include "server/backend_port/repack_rule.h"
 #include "tests/unit/backend/sample_rows.h"
 #include "tests/unit/common/temp_dir.h"
 
@@ -40,7 +40,7 @@ struct GapFixture {
     REQUIRE(file.writer().has_stale_gaps());
     file.writer().measure_gaps();
     const replica::BackendSize before = file.writer().size();
-    REQUIRE(replica::is_repack_worthwhile(before.used_bytes, before.gap_bytes));
+    REQUIRE(is_repack_worthwhile(before.used_bytes, before.gap_bytes));
     Vacuum vacuum{file, Log{}, {}};
     vacuum.request(1);
     while (vacuum.take_turn().wants_turn) {

@@ -33,7 +33,6 @@ test(
     'v3/watcher_test.cc',
     '../grpc/h2_server.cc',
     '../grpc/scripted_peer.cc',
-    'overview/quota_advice_test.cc',
     cpp_args : ['-DGOLDEN_DIR="@0@"'.format(meson.project_source_root() / 'tests/unit/golden/ctl')],
     dependencies : [test_dep, ctl_dep, boltfile_dep, nghttp2_dep],
     override_options : 'unity_size=8',  # versions 2 and 3 have the same names

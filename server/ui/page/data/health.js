@@ -57,7 +57,7 @@ function* ofMembers({members, self}) {
 }
 
 /**
- * Any two voters must dial each other (server/membership/health.h).
+ * Any two voters must dial each other (common/health.h).
  * @param {Overview} overview
  */
 function* ofLinks({members}) {
@@ -145,7 +145,7 @@ function* ofSpace({alarms, members, bytesInUse, gapBytes, quota, compactsBySize}
       'Its data differs from that of the others. Replace it, and run “quoratectl alarm disarm”.');
   }
   const hasAlarm = alarms.some(({alarm}) => alarm === 'NOSPACE');
-  // The quota ignores gaps that are worth a repack (server/backend_port/repack_rule.h).
+  // The quota ignores gaps that are worth a repack (common/repack_rule.h).
   const charged = bytesInUse - (gapBytes >= Math.max(bytesInUse / 50, 65536) ? gapBytes : 0);
   if (!hasAlarm && quota > 0 && charged >= quota * QUOTA_SHARE_MAX) {
     yield warning(`The data takes ${size(charged)} of the quota of ${size(quota)}`,

@@ -46,7 +46,7 @@ void note_dial(quoratepb::MemberView& from, std::uint64_t to, bool works) {
 void add_streams(const Services& services, quoratepb::OverviewResponse& condition) {
   const auto* const self = services.replica.state().members().find(services.replica.config().id);
   if (services.inspection == nullptr || self == nullptr || self->is_learner) return;
-  for (const membership::VoterLink& voter : services.inspection->links_by_streams()) {
+  for (const VoterLink& voter : services.inspection->links_by_streams()) {
     for (quoratepb::MemberView& member : *condition.mutable_members()) {
       if (member.id() == self->id.value()) note_dial(member, voter.id.value(), voter.responds);
       if (member.id() == voter.id.value()) note_dial(member, self->id.value(), voter.dials_me);
@@ -114,36 +114,34 @@ void merge_poll(const Inspection::Poll& poll, quoratepb::OverviewResponse& own) 
       member.clear_dials();
       member.clear_cannot_dial();
     }
-    for (const membership::VoterLink& voter : poll.voters) {
+    for (const VoterLink& voter : poll.voters) {
       if (is_self) note_dial(member, voter.id.value(), voter.responds);
       if (member.id() == voter.id.value()) member.set_unfit(!voter.is_fit);
     }
   }
 }
 
-membership::DiskState disk_in(const std::string& condition) {
+DiskState disk_in(const std::string& condition) {
   const auto is_blocked = [](const quoratepb::MemberView& member) {
     return member.disk_full() || member.disk_stalled();
   };
   quoratepb::OverviewResponse told;
   return told.ParseFromString(condition) && std::ranges::any_of(told.members(), is_blocked)
-             ? membership::DiskState::blocked
-             : membership::DiskState::writable;
+             ? DiskState::blocked
+             : DiskState::writable;
 }
 
-membership::DiskState own_disk(const Services& services) {
-  return services.replica.quota().is_disk_full() || is_wal_stalled(services)
-             ? membership::DiskState::blocked
-             : membership::DiskState::writable;
+DiskState own_disk(const Services& services) {
+  return services.replica.quota().is_disk_full() || is_wal_stalled(services) ? DiskState::blocked
+                                                                             : DiskState::writable;
 }
 
 std::size_t unhealthy_voters(const Services& services) {
   const auto* const self = services.replica.state().members().find(services.replica.config().id);
   if (self == nullptr || self->is_learner) return 0;
-  const bool is_healthy =
-      services.is_fit() && own_disk(services) == membership::DiskState::writable;
+  const bool is_healthy = services.is_fit() && own_disk(services) == DiskState::writable;
   std::size_t count = is_healthy ? 0 : 1;
-  for (const membership::VoterLink& voter : services.inspection->links_by_streams()) {
+  for (const VoterLink& voter : services.inspection->links_by_streams()) {
     if (!voter.is_healthy()) ++count;
   }
   return count;

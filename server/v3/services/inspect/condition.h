@@ -25,8 +25,8 @@ namespace quorate::v3 {
 void merge_poll(const Inspection::Poll& poll, quoratepb::OverviewResponse& own);
 
 // The disk of the member that has sent this condition. Writable if the member does not report it.
-[[nodiscard]] membership::DiskState disk_in(const std::string& condition);
-[[nodiscard]] membership::DiskState own_disk(const Services& services);
+[[nodiscard]] DiskState disk_in(const std::string& condition);
+[[nodiscard]] DiskState own_disk(const Services& services);
 
 // Counts this member too, and asks no other. Requires: services.inspection is set.
 [[nodiscard]] std::size_t unhealthy_voters(const Services& services);

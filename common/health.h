@@ -13,7 +13,7 @@
 
 #include "common/id.h"
 
-namespace quorate::membership {
+namespace quorate {
 
 // A WAL that has finished no pending write for this long has stalled, as in QuorateDiskStalled.
 inline constexpr int kStallSeconds = 10;
@@ -39,4 +39,4 @@ struct VoterLink {
 // works in only one direction. Never true of one or two voters. Requires: this voter is fit.
 [[nodiscard]] bool can_lose_member(std::span<const VoterLink> others, DiskState own_disk);
 
-}  // namespace quorate::membership
+}  // namespace quorate

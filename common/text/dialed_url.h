@@ -8,7 +8,7 @@
 
 #include "common/text/url.h"
 
-namespace quorate::membership {
+namespace quorate {
 
 // Releases before 0.8 took a port modulo 65536, so a cluster worked with peer ports such as 72380.
 // Its member list keeps those ports, and only a cluster with a quorum can update them.
@@ -25,4 +25,4 @@ namespace quorate::membership {
   return wrapped ? *wrapped : peer_url;
 }
 
-}  // namespace quorate::membership
+}  // namespace quorate

@@ -1,4 +1,4 @@
-#include "ctl/overview/member_advice.h"
+#include "common/findings/member_advice.h"
 
 #include <algorithm>
 #include <vector>
@@ -6,12 +6,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "common/findings/redundancy.h"
 #include "common/small_quota.h"
-#include "ctl/overview/redundancy.h"
-#include "ctl/overview/screen.h"
-#include "server/membership/dialed_url.h"
+#include "common/text/dialed_url.h"
+#include "common/text/shown.h"
 
-namespace quorate::ctl::overview {
+namespace quorate::findings {
 
 std::string promotion_advice(const ClusterState& state, const MemberState& learner) {
   const auto leader = std::ranges::find(state.members, true, &MemberState::is_leader);
@@ -48,7 +48,7 @@ std::optional<Finding> peer_port_finding(const MemberState& member) {
   std::vector<std::string> dialed = member.peer_urls;
   for (std::string& text : dialed) {
     const auto url = Url::parse(text);
-    if (url && membership::dialed_url(*url) != *url) text = membership::dialed_url(*url).text();
+    if (url && dialed_url(*url) != *url) text = dialed_url(*url).text();
   }
   if (dialed == member.peer_urls) return std::nullopt;
   return Finding{Health::healthy, "peer-port",
@@ -59,4 +59,4 @@ std::optional<Finding> peer_port_finding(const MemberState& member) {
                              shown(fmt::format("{}", fmt::join(dialed, ","))))};
 }
 
-}  // namespace quorate::ctl::overview
+}  // namespace quorate::findings

@@ -4,10 +4,10 @@
 #include <optional>
 #include <string>
 
-#include "ctl/overview/cluster_state.h"
-#include "ctl/overview/diagnosis.h"
+#include "common/findings/cluster_state.h"
+#include "common/findings/diagnosis.h"
 
-namespace quorate::ctl::overview {
+namespace quorate::findings {
 
 // Says what a learner waits for, by the rules of server/replica/members/auto_promotion.h.
 [[nodiscard]] std::string promotion_advice(const ClusterState& state, const MemberState& learner);
@@ -20,4 +20,4 @@ namespace quorate::ctl::overview {
 // Nothing unless a peer port of the member is above 65535.
 [[nodiscard]] std::optional<Finding> peer_port_finding(const MemberState& member);
 
-}  // namespace quorate::ctl::overview
+}  // namespace quorate::findings

@@ -1,12 +1,13 @@
-#include "ctl/overview/backup_findings.h"
+#include "common/findings/backup_findings.h"
 
 #include <algorithm>
 
 #include <fmt/format.h>
 
-#include "ctl/overview/screen.h"
+#include "common/text/figures.h"
+#include "common/text/shown.h"
 
-namespace quorate::ctl::overview {
+namespace quorate::findings {
 namespace {
 
 constexpr std::int64_t kBackupGraceSeconds = 600;  // a backup takes a while
@@ -82,4 +83,4 @@ void add_backup_findings(const ClusterState& state, std::vector<Finding>& findin
   for (const MemberState& member : state.members) check_backup(state, member, findings);
 }
 
-}  // namespace quorate::ctl::overview
+}  // namespace quorate::findings

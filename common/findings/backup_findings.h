@@ -3,10 +3,10 @@
 
 #include <vector>
 
-#include "ctl/overview/diagnosis.h"
+#include "common/findings/diagnosis.h"
 
-namespace quorate::ctl::overview {
+namespace quorate::findings {
 
 void add_backup_findings(const ClusterState& state, std::vector<Finding>& findings);
 
-}  // namespace quorate::ctl::overview
+}  // namespace quorate::findings

@@ -1,12 +1,13 @@
-#include "ctl/overview/space_advice.h"
+#include "common/findings/space_advice.h"
 
 #include <algorithm>
 
 #include <fmt/format.h>
 
-#include "ctl/overview/screen.h"
+#include "common/text/figures.h"
+#include "common/text/shown.h"
 
-namespace quorate::ctl::overview {
+namespace quorate::findings {
 namespace {
 
 // Only etcd counts free pages against its quota. A member that does not respond may be etcd.
@@ -185,4 +186,4 @@ void add_space_findings(const ClusterState& state, std::vector<Finding>& finding
   }
 }
 
-}  // namespace quorate::ctl::overview
+}  // namespace quorate::findings

@@ -6,14 +6,14 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "common/error.h"
-#include "server/backend_port/repack_rule.h"
+#include "common/repack_rule.h"
 
-namespace quorate::ctl::overview {
+namespace quorate::findings {
 
 struct Certificate {
   std::string purpose;  // "client", "peer", "client authority" or "peer authority"
@@ -71,6 +71,7 @@ struct MemberState {
   bool responds = false;
   bool is_waiting = false;  // its machine has no data, and waits to found or join a cluster
   ConnectFailure connect_failure = ConnectFailure::none;
+  std::string error_advice{};
   std::string error{};  // why it does not respond; then the fields below are empty
   bool is_quorate = false;
   std::string version{};
@@ -104,10 +105,12 @@ struct MemberState {
   std::uint64_t audit_lines_lost = 0;  // since its start; 0 again after half an hour without a loss
   std::optional<Backup> backup{};      // etcd does not tell
 
+  // A negative or a huge quota means none.
+  void set_quota(std::int64_t bytes) { quota = bytes < 0 || bytes >= INT64_C(1) << 62 ? 0 : bytes; }
   // etcd holds the whole file against the quota, Quorate only the part in use.
   [[nodiscard]] std::int64_t charged() const {
     if (!is_quorate) return size;
-    return size_in_use - (replica::is_repack_worthwhile(size_in_use, gap_bytes) ? gap_bytes : 0);
+    return size_in_use - (is_repack_worthwhile(size_in_use, gap_bytes) ? gap_bytes : 0);
   }
 };
 
@@ -118,18 +121,6 @@ struct OtherCluster {
   std::vector<std::string> members;  // names; empty if they are not known
 };
 
-// How much the members are asked for.
-enum class Detail : bool { status, report };
-
-// All that one endpoint has told, for a report. The settings may hold secrets.
-struct EndpointFacts {
-  std::string endpoint;
-  std::vector<std::string> settings{};      // "--name=value"; only Quorate tells them
-  std::vector<std::string> command_line{};  // without the program
-  std::vector<std::pair<std::string, std::string>> responses{};  // the method, and JSON
-  std::string metrics{};
-};
-
 struct ClusterState {
   std::vector<MemberState> members;   // by name
   bool has_member_list = false;       // if not, `members` are the endpoints
@@ -137,14 +128,13 @@ struct ClusterState {
   std::string login_error{};          // if the members were asked without the login
   std::vector<MemberState> strays{};  // endpoints that do not respond, or not as a member
   std::vector<OtherCluster> others{};
-  std::vector<std::string> alarms{};  // known only if the revision is
+  std::set<std::string> alarms{};  // known only if the revision is
   std::optional<std::int64_t> revision{};
   std::optional<std::int64_t> compact_revision{};
   std::optional<std::int64_t> keys{};
   std::optional<std::int64_t> leases{};
   std::optional<std::int64_t> watchers{};  // of all members that respond
   std::int64_t now = 0;                    // Unix time
-  std::vector<EndpointFacts> facts{};      // only with Detail::report
 };
 
-}  // namespace quorate::ctl::overview
+}  // namespace quorate::findings

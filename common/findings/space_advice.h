@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "ctl/overview/cluster_state.h"
-#include "ctl/overview/diagnosis.h"
+#include "common/findings/cluster_state.h"
+#include "common/findings/diagnosis.h"
 
-namespace quorate::ctl::overview {
+namespace quorate::findings {
 
 // From this share of its quota on, a member is nearly full.
 inline constexpr double kQuotaShareMax = 0.8;
@@ -32,4 +32,4 @@ inline constexpr double kQuotaShareMax = 0.8;
 // backends that it has moved aside, and a learner that fills a smaller quota than the voters'.
 void add_space_findings(const ClusterState& state, std::vector<Finding>& findings);
 
-}  // namespace quorate::ctl::overview
+}  // namespace quorate::findings

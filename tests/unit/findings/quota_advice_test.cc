@@ -4,10 +4,10 @@
 
 #include <doctest/doctest.h>
 
-#include "ctl/overview/member_advice.h"
-#include "ctl/overview/space_advice.h"
+#include "common/findings/member_advice.h"
+#include "common/findings/space_advice.h"
 
-namespace quorate::ctl::overview {
+namespace quorate::findings {
 namespace {
 
 ClusterState with_small_learner(const char* leader_version, const char* learner_version) {
@@ -50,4 +50,4 @@ TEST_CASE("the small quota of a learner before 0.9 endangers the whole cluster")
 }
 
 }  // namespace
-}  // namespace quorate::ctl::overview
+}  // namespace quorate::findings

@@ -1,4 +1,4 @@
-#include "ctl/overview/diagnosis.h"
+#include "common/findings/diagnosis.h"
 
 #include <algorithm>
 #include <functional>
@@ -9,17 +9,17 @@
 #include <fmt/ranges.h>
 
 #include "common/client/errors.h"
+#include "common/findings/backup_findings.h"
+#include "common/findings/member_advice.h"
+#include "common/findings/redundancy.h"
+#include "common/findings/space_advice.h"
 #include "common/lag.h"
 #include "common/slow_fsync.h"
+#include "common/text/figures.h"
+#include "common/text/shown.h"
 #include "common/text/version_number.h"
-#include "ctl/overview/backup_findings.h"
-#include "ctl/overview/member_advice.h"
-#include "ctl/overview/redundancy.h"
-#include "ctl/overview/screen.h"
-#include "ctl/overview/space_advice.h"
-#include "ctl/v3/next_step.h"
 
-namespace quorate::ctl::overview {
+namespace quorate::findings {
 namespace {
 
 constexpr std::int64_t kDaySeconds = 24 * 60 * 60;
@@ -34,19 +34,6 @@ std::string listed(std::vector<std::string> names, const char* word = "and") {
 // A member that has no descriptors or memory for another client still serves its metrics.
 bool rejects_clients(const MemberState& member) {
   return member.responds && member.has_leader && member.connect_failure == ConnectFailure::closed;
-}
-
-std::string advice_on_error(const MemberState& member) {
-  const ConnectFailure failure = member.connect_failure;
-  if (is_of_tls(failure) || failure == ConnectFailure::closed) {
-    return "Check the scheme of the endpoint (http or https), and --cacert, --cert and --key. "
-           "The server log may say why it rejects connections.";
-  }
-  if (client::serves_no_clients(member.error)) return std::string{v3::kPeerPortAdvice};
-  std::string advice = "Check that the server runs, and that --endpoints names it.";
-  if (member.error != client::kNoResponse) return advice;
-  return advice +
-         " A machine that waits with --join does not respond yet; its server log says why.";
 }
 
 constexpr const char* kWaitingAdvice = "Its server log says what it is waiting for.";
@@ -153,7 +140,7 @@ void Judge::check_endpoints() {
     }
     fail("No member responds.", "unreachable",
          fmt::format("{} does not respond: {}.", shown(member.endpoint), shown(member.error)),
-         advice_on_error(member));
+         member.error_advice);
   }
 }
 
@@ -339,7 +326,7 @@ void Judge::check_unreachable(const MemberState& member) {
   const std::string problem = fmt::format("{} does not respond at {}: {}.", name,
                                           shown(member.endpoint), shown(member.error));
   if (!state_.has_member_list) {
-    return add(Health::warning, "unreachable", problem, advice_on_error(member));
+    return add(Health::warning, "unreachable", problem, member.error_advice);
   }
   const bool keeps_up = !member.is_unfit && !(member.lag > kLagEntriesMax);
   if (member.is_connected == true && member.has_started && keeps_up) {
@@ -487,7 +474,7 @@ void Judge::check_disks() {
 }
 
 void Judge::check_space() {
-  if (std::ranges::count(state_.alarms, "NOSPACE") > 0) return;
+  if (state_.alarms.contains("NOSPACE")) return;
   const MemberState* fullest = fullest_of(state_);
   if (fullest == nullptr || quota_share(*fullest) < kQuotaShareMax) return;
   const auto advice = nearly_full_advice(state_, *fullest);
@@ -553,6 +540,15 @@ Diagnosis judge(const ClusterState& state, std::int64_t certificate_days) {
   return Judge{state}.run(certificate_days);
 }
 
+const char* health_name(Health health) {
+  if (health == Health::healthy) return "healthy";
+  return health == Health::warning ? "warning" : "failing";
+}
+
+const char* level_name(const Finding& finding) {
+  return finding.health == Health::healthy ? "remark" : health_name(finding.health);
+}
+
 std::string role_of(const MemberState& member) {
   if (!member.has_started) return "not started";
   if (member.is_waiting) return "waiting";
@@ -590,4 +586,4 @@ std::string ending_text(std::int64_t seconds_left) {
                           : "expired " + span_text(-seconds_left) + " ago";
 }
 
-}  // namespace quorate::ctl::overview
+}  // namespace quorate::findings

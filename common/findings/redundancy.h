@@ -1,13 +1,13 @@
-// Applies the definition of health (server/membership/health.h) to what `status` has found. Pure.
+// Applies the definition of health (common/health.h) to what `status` has found. Pure.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "ctl/overview/cluster_state.h"
+#include "common/findings/cluster_state.h"
 
-namespace quorate::ctl::overview {
+namespace quorate::findings {
 
 using Voters = std::vector<const MemberState*>;
 
@@ -35,4 +35,4 @@ struct Survivor {
 // Requires: a member responds.
 [[nodiscard]] Survivor survivor_of(const ClusterState& state);
 
-}  // namespace quorate::ctl::overview
+}  // namespace quorate::findings

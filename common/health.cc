@@ -1,8 +1,8 @@
-#include "server/membership/health.h"
+#include "common/health.h"
 
 #include <algorithm>
 
-namespace quorate::membership {
+namespace quorate {
 
 bool can_lose_member(std::span<const VoterLink> others, DiskState own_disk) {
   const auto is_one_way = [](const VoterLink& voter) { return voter.responds != voter.dials_me; };
@@ -12,4 +12,4 @@ bool can_lose_member(std::span<const VoterLink> others, DiskState own_disk) {
   return healthy > quorum && std::ranges::none_of(others, is_one_way);
 }
 
-}  // namespace quorate::membership
+}  // namespace quorate

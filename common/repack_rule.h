@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 
-namespace quorate::replica {
+namespace quorate {
 
 // Smaller gaps are within the error of their estimate. This also bounds the cost: a repack writes
 // at most 50 times what it frees, and a store that is really full is not rewritten.
@@ -20,4 +20,4 @@ namespace quorate::replica {
          gap_bytes >= std::min(used_bytes / 5, free_bytes);
 }
 
-}  // namespace quorate::replica
+}  // namespace quorate

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "ctl/overview/cluster_state.h"
+#include "common/findings/cluster_state.h"
 
-namespace quorate::ctl::overview {
+namespace quorate::findings {
 
 // The values are the exit statuses of `status`.
 enum class Health : std::uint8_t { healthy = 0, warning = 1, failing = 2 };
@@ -29,9 +29,15 @@ struct Diagnosis {
   std::optional<std::string> survivor;  // without a quorum: the name of the member to force
 };
 
+inline constexpr std::int64_t kCertificateDays = 30;
+
 // Warns of certificates that end within `certificate_days`.
 [[nodiscard]] Diagnosis judge(const ClusterState& state, std::int64_t certificate_days);
 
+// "healthy", "warning" or "failing"
+[[nodiscard]] const char* health_name(Health health);
+// "remark", "warning" or "failing"
+[[nodiscard]] const char* level_name(const Finding& finding);
 // "leader", "follower", "learner", "read replica", "starting", "no leader", "unreachable" or
 // "not started".
 [[nodiscard]] std::string role_of(const MemberState& member);
@@ -46,4 +52,4 @@ struct Diagnosis {
 // "expires in 3 days", "expired 2 hours ago"
 [[nodiscard]] std::string ending_text(std::int64_t seconds_left);
 
-}  // namespace quorate::ctl::overview
+}  // namespace quorate::findings

@@ -1,4 +1,4 @@
-#include "ctl/overview/redundancy.h"
+#include "common/findings/redundancy.h"
 
 #include <algorithm>
 #include <tuple>
@@ -6,11 +6,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "common/health.h"
 #include "common/lag.h"
-#include "ctl/overview/screen.h"
-#include "server/membership/health.h"
+#include "common/text/shown.h"
 
-namespace quorate::ctl::overview {
+namespace quorate::findings {
 namespace {
 
 bool is_fit(const MemberState& member) {
@@ -22,13 +22,12 @@ bool may_be_active(const MemberState& member) {
   return is_active(member) || (!member.responds && member.is_connected == true && !member.is_unfit);
 }
 
-membership::DiskState disk_of(const MemberState& member) {
-  return member.is_disk_full || is_stalled(member) ? membership::DiskState::blocked
-                                                   : membership::DiskState::writable;
+DiskState disk_of(const MemberState& member) {
+  return member.is_disk_full || is_stalled(member) ? DiskState::blocked : DiskState::writable;
 }
 
 // A link to an inactive voter counts as broken in both directions.
-membership::VoterLink link_of(const MemberState& from, const MemberState& to) {
+VoterLink link_of(const MemberState& from, const MemberState& to) {
   return {.name = to.name,
           .responds = is_active(to) && can_dial(from, to) == true,
           .dials_me = is_active(to) && can_dial(to, from) == true,
@@ -51,7 +50,7 @@ bool is_active(const MemberState& member) {
 }
 
 bool is_stalled(const MemberState& member) {
-  return member.wal_wait_seconds >= membership::kStallSeconds;
+  return member.wal_wait_seconds >= kStallSeconds;
 }
 
 std::optional<bool> can_dial(const MemberState& from, const MemberState& to) {
@@ -65,11 +64,11 @@ bool can_lose_member(const Voters& voters) {
   for (const MemberState* voter : voters) {
     if (!is_fit(*voter)) continue;
     has_fit_voter = true;
-    std::vector<membership::VoterLink> others;
+    std::vector<VoterLink> others;
     for (const MemberState* other : voters) {
       if (other != voter) others.push_back(link_of(*voter, *other));
     }
-    if (!membership::can_lose_member(others, disk_of(*voter))) return false;
+    if (!quorate::can_lose_member(others, disk_of(*voter))) return false;
   }
   return has_fit_voter;
 }
@@ -113,4 +112,4 @@ Survivor survivor_of(const ClusterState& state) {
   return {name, advice};
 }
 
-}  // namespace quorate::ctl::overview
+}  // namespace quorate::findings

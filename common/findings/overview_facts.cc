@@ -1,0 +1,93 @@
+#include "common/findings/overview_facts.h"
+
+#include <algorithm>
+
+#include "common/health.h"
+#include "proto/inspect.pb.h"
+
+namespace quorate::findings {
+namespace {
+
+// Keeps what the metrics or the status have told.
+void take_condition(const quoratepb::MemberView& view, MemberState& member) {
+  member.is_corrupt |= view.damaged();
+  member.is_disk_full |= view.disk_full();
+  member.has_read_errors |= view.read_errors();
+  member.has_moved_data |= view.data_moved();
+  member.has_unused_password |= view.root_password_unused();
+  member.lacks_client_memory |= view.reads_wait();
+  member.clients_shed = std::max(member.clients_shed, view.clients_shed());
+  if (view.disk_stalled()) {
+    member.wal_wait_seconds = std::max<std::int64_t>(member.wal_wait_seconds, kStallSeconds);
+  }
+}
+
+}  // namespace
+
+void take_overview(const quoratepb::OverviewResponse& overview, MemberState& member) {
+  for (const quoratepb::MemberView& each : overview.members()) {
+    if (each.id() == member.id) take_condition(each, member);
+  }
+  member.is_quorate = true;
+  member.version = overview.version();
+  member.has_leader = overview.leader() != 0;
+  member.is_leader = overview.leader() == member.id;
+  member.is_starting = overview.starting();
+  member.size = overview.db_size();
+  member.size_in_use = overview.db_size_in_use();
+  member.set_quota(overview.quota());
+  member.compacts_by_size = overview.compacts_by_size();
+  member.is_full_of_live_data = overview.full_of_live_data();
+  member.history_limit = overview.history_limit();
+  member.gap_bytes = overview.db_gap_bytes();
+  member.repack_obstacle = overview.repack_obstacle();
+  for (const auto& kept : overview.kept_backends())
+    member.kept_backends[kept.path()] = kept.bytes();
+  member.uptime_seconds = overview.uptime_seconds();
+  member.audit_lines_lost = overview.audit_lines_lost();
+  if (!overview.certificates().empty()) member.certificates.clear();
+  for (const quoratepb::CertificateView& view : overview.certificates()) {
+    member.certificates.push_back({view.purpose(), view.subject(), view.not_after()});
+  }
+  const quoratepb::BackupView& view = overview.backup();
+  Backup backup;
+  backup.interval_seconds = view.interval_seconds();
+  if (view.last_time() != 0) {
+    backup.age_seconds = std::max<std::int64_t>(overview.time() - view.last_time(), 0);
+  }
+  backup.revision = view.last_revision();
+  backup.bytes = view.last_bytes();
+  backup.error = view.last_error();
+  if (view.continuous()) backup.archived_revision = view.archived_revision();
+  if (view.has_bucket()) {
+    const quoratepb::BucketView& bucket = view.bucket();
+    backup.bucket = {bucket.url(),
+                     bucket.interval_seconds(),
+                     bucket.continuous(),
+                     bucket.encrypted(),
+                     bucket.restorable() ? std::optional{bucket.age_seconds()} : std::nullopt,
+                     bucket.revision(),
+                     bucket.error(),
+                     bucket.encryption_dropped()};
+  }
+  member.backup = backup;
+}
+
+void take_peer_view(const quoratepb::MemberView& view, MemberState& member) {
+  member.is_connected = view.connected();
+  member.is_read_replica = view.read_replica();
+  member.will_be_promoted = view.auto_promote();
+  if (view.lag_known() && view.connected()) member.lag = view.lag_entries();
+}
+
+void take_store_view(const quoratepb::OverviewResponse& overview, ClusterState& state) {
+  state.revision = overview.header().revision();
+  state.compact_revision = overview.compact_revision();
+  state.keys = overview.keys();
+  state.leases = overview.leases();
+  for (const etcdserverpb::AlarmMember& alarm : overview.alarms()) {
+    state.alarms.insert(etcdserverpb::AlarmType_Name(alarm.alarm()));
+  }
+}
+
+}  // namespace quorate::findings

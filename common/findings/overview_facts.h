@@ -1,0 +1,20 @@
+// Takes the facts for the findings from a member's Overview. Pure.
+#pragma once
+
+#include "common/findings/cluster_state.h"
+
+namespace quoratepb {
+class MemberView;
+class OverviewResponse;
+}  // namespace quoratepb
+
+namespace quorate::findings {
+
+// What the member that has sent the Overview says of itself.
+void take_overview(const quoratepb::OverviewResponse& overview, MemberState& member);
+// What any member may know of another: its connection, its role and its lag.
+void take_peer_view(const quoratepb::MemberView& view, MemberState& member);
+// The revisions, the counts and the alarms.
+void take_store_view(const quoratepb::OverviewResponse& overview, ClusterState& state);
+
+}  // namespace quorate::findings

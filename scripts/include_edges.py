@@ -75,7 +75,7 @@ FOLDERS = {
     "server/v3": "common common/grpc common/kube common/pack proto server/auth server/concurrency"
                  " server/http server/inspect server/lease server/membership server/metrics"
                  " server/mvcc server/net server/replica server/ui server/watch"
-                 " server/audit server/backend_port",
+                 " server/audit server/backend_port common/findings",
     "server/wal": "common proto server/raft",
     # The program, from the bottom up: what a process has before its data, how it becomes a member,
     # the wiring with the periodic tasks, and main.cc.
@@ -92,7 +92,7 @@ FOLDERS = {
                      " server/bootstrap/decision server/bootstrap/probe server/membership"
                      " server/bootstrap/repair server/config server/datadir server/metrics"
                      " server/net server/peer server/replica server/runtime server/ui server/v2"
-                     " server/audit server/v2store/auth server/v3 server/wal",
+                     " server/audit server/v2store/auth server/v3 server/wal common/findings",
     "server": "common server/bootstrap server/bootstrap/repair server/config server/datadir"
               " server/bootstrap/probe server/runtime server/tcp_gateway server/wiring",
     # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/migrate,

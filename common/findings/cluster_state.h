@@ -64,8 +64,8 @@ struct MemberState {
   std::vector<Certificate> certificates{};
   std::vector<std::string> peer_urls{};
   std::map<std::uint64_t, bool> dials{};  // whether it can dial a voter; missing: unknown
-  // Of a voter that does not respond here, but has just responded to a peer: one of these is true.
-  bool is_vouched_for = false;  // it is fit, and its disk takes writes
+  // Of a voter that has just responded to a peer.
+  bool is_vouched_for = false;  // it does not respond here, but is fit, and its disk takes writes
   bool is_unfit = false;
 
   bool responds = false;
@@ -73,6 +73,8 @@ struct MemberState {
   ConnectFailure connect_failure = ConnectFailure::none;
   std::string error_advice{};
   std::string error{};  // why it does not respond; then the fields below are empty
+  // The viewer is connected to it, and knows at most its condition: no size, quota or version.
+  bool is_secondhand = false;
   bool is_quorate = false;
   std::string version{};
   bool is_leader = false;
@@ -105,6 +107,7 @@ struct MemberState {
   std::uint64_t audit_lines_lost = 0;  // since its start; 0 again after half an hour without a loss
   std::optional<Backup> backup{};      // etcd does not tell
 
+  [[nodiscard]] bool is_firsthand() const { return responds && !is_secondhand; }
   // A negative or a huge quota means none.
   void set_quota(std::int64_t bytes) { quota = bytes < 0 || bytes >= INT64_C(1) << 62 ? 0 : bytes; }
   // etcd holds the whole file against the quota, Quorate only the part in use.
@@ -122,10 +125,11 @@ struct OtherCluster {
 };
 
 struct ClusterState {
-  std::vector<MemberState> members;   // by name
-  bool has_member_list = false;       // if not, `members` are the endpoints
-  std::string view_error{};           // why the list or the alarms are missing
-  std::string login_error{};          // if the members were asked without the login
+  std::vector<MemberState> members;  // by name
+  std::string viewer{};              // the name of the member that judges; empty if quoratectl does
+  bool has_member_list = false;      // if not, `members` are the endpoints
+  std::string view_error{};          // why the list or the alarms are missing
+  std::string login_error{};         // if the members were asked without the login
   std::vector<MemberState> strays{};  // endpoints that do not respond, or not as a member
   std::vector<OtherCluster> others{};
   std::set<std::string> alarms{};  // known only if the revision is

@@ -105,6 +105,8 @@ class Judge {
     add(Health::failing, kind, std::move(problem), std::move(advice));
   }
 
+  [[nodiscard]] bool is_own_view() const { return !state_.viewer.empty(); }
+
   void check_endpoints();
   void check_others();
   void check_quorum();
@@ -165,6 +167,8 @@ void Judge::check_quorum() {
   has_quorum_ = any_voter(takes_part) || std::ranges::any_of(state_.members, [](const auto& each) {
                   return each.is_read_replica && each.serves == true;
                 });
+  // The viewer makes no read, and knows that it has a leader even while it starts.
+  if (is_own_view()) has_quorum_ = any_voter(&MemberState::has_leader);
   if (has_quorum_) return;
   if (any_voter(rejects_clients)) {
     return fail("The cluster rejects new clients.", "unknown-quorum",
@@ -172,7 +176,9 @@ void Judge::check_quorum() {
                 "Connected clients may still be served.");
   }
   if (!any_voter(&MemberState::responds)) {
-    std::string advice = "Check that the voting members run, and name them in --endpoints.";
+    std::string advice = is_own_view()
+                             ? "Check that the voting members run."
+                             : "Check that the voting members run, and name them in --endpoints.";
     // Without a login, a read replica looks like any learner.
     if (!state_.has_member_list ||
         std::ranges::any_of(state_.members, &MemberState::is_read_replica)) {
@@ -199,8 +205,10 @@ void Judge::check_quorum() {
                     listed(missing_, needed == 1 ? "or" : "and")) +
             choose_survivor());
   }
-  fail(headline, "no-quorum",
-       is_led ? "There is a leader, but reads time out." : "No member has a leader.",
+  std::string problem =
+      is_led ? "There is a leader, but reads time out." : "No member has a leader.";
+  if (is_own_view()) problem = shown(state_.viewer) + " has no leader.";
+  fail(headline, "no-quorum", std::move(problem),
        "An election takes a few seconds, so try again. If this persists, check that a majority of "
        "the members runs, that they reach each other's peer URLs, and that their disks respond." +
            (state_.has_member_list ? ""
@@ -252,7 +260,8 @@ void Judge::check_redundancy() {
     if (has_unknown_links(*voter, voters_)) unknown.push_back(shown(voter->name));
   }
   if (can_lose || unknown.empty()) diagnosis_.can_lose_member = can_lose;
-  if (unknown.empty() || !state_.revision) return;  // check_view() reports a missing login
+  if (unknown.empty() || is_own_view()) return;
+  if (!state_.revision) return;  // check_view() reports a missing login
   // Releases before 0.4 cannot ask a voter for us. Its finding `not-reached` says so.
   const auto is_out_of_sight = [](const MemberState* voter) {
     return !is_active(*voter) && voter->is_connected == true;
@@ -269,9 +278,21 @@ void Judge::check_alarms() {
   const MemberState* fullest = fullest_of(state_);
   const bool has_space = fullest != nullptr && has_space_again(*fullest);
   const auto cause = small_quota_alarm(state_);
+  std::vector<std::string> unseen;  // have raised NOSPACE, and the viewer does not know their sizes
+  for (const MemberState& member : state_.members) {
+    if (is_own_view() && member.has_raised_nospace && &member != fullest) {
+      unseen.push_back(shown(member.name));
+    }
+  }
   for (const std::string& alarm : state_.alarms) {
     if (alarm == "NOSPACE" && cause) {
       fail(headline, "alarm", cause->problem, cause->advice);
+    } else if (alarm == "NOSPACE" && has_space && !unseen.empty()) {
+      fail(headline, "alarm",
+           fmt::format("Alarm NOSPACE on {} is active, although {} is below its quota.",
+                       listed(unseen), shown(state_.viewer)),
+           "Run `quoratectl alarm disarm`. If the alarm returns, `quoratectl status` compares the "
+           "members' quotas.");
     } else if (alarm == "NOSPACE" && has_space) {
       fail(headline, "alarm",
            "The data is below the quota again, but the alarm NOSPACE is still active.",
@@ -323,8 +344,10 @@ void Judge::check_unreachable(const MemberState& member) {
     const std::string lost = state_.has_member_list ? name + " has no data. " : "";
     return add(Health::warning, "waiting", lost + waiting_problem(member), kWaitingAdvice);
   }
-  const std::string problem = fmt::format("{} does not respond at {}: {}.", name,
-                                          shown(member.endpoint), shown(member.error));
+  const std::string problem =
+      is_own_view() ? fmt::format("{} is unreachable from {}.", name, shown(state_.viewer))
+                    : fmt::format("{} does not respond at {}: {}.", name, shown(member.endpoint),
+                                  shown(member.error));
   if (!state_.has_member_list) {
     return add(Health::warning, "unreachable", problem, member.error_advice);
   }
@@ -394,6 +417,9 @@ void Judge::check_member(const MemberState& member) {
         fmt::format("{} is {} entries behind.", name, count_text(*member.lag)),
         "After a start it catches up by itself. If the lag grows, its disk or its network is too "
         "slow.");
+  } else if (member.is_unfit && !member.is_corrupt && !member.has_read_errors) {
+    add(Health::warning, "starting", name + " is not ready.",
+        "It is starting, stopping or catching up. Check its server log.");
   } else if (member.is_learner && member.will_be_promoted) {
     add(Health::healthy, "learner", name + " is a learner, and does not vote yet.",
         promotion_advice(state_, member));
@@ -575,7 +601,7 @@ bool can_raise_nospace(const MemberState& member) {
 
 const MemberState* fullest_of(const ClusterState& state) {
   const auto fullest = std::ranges::max_element(state.members, {}, [](const MemberState& member) {
-    return std::tuple{member.responds, can_raise_nospace(member), quota_share(member),
+    return std::tuple{member.is_firsthand(), can_raise_nospace(member), quota_share(member),
                       member.charged()};
   });
   return fullest != state.members.end() && fullest->responds ? &*fullest : nullptr;

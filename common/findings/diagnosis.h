@@ -1,4 +1,7 @@
 // What the state of a cluster means: what is wrong, and what to do. Pure.
+//
+// `quoratectl status` judges what all members have told it. For its console, a member judges what
+// it knows itself; it is then the viewer. A fact that is unknown gives no finding.
 #pragma once
 
 #include <cstdint>

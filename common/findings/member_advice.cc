@@ -15,7 +15,7 @@ namespace quorate::findings {
 
 std::string promotion_advice(const ClusterState& state, const MemberState& learner) {
   const auto leader = std::ranges::find(state.members, true, &MemberState::is_leader);
-  if (leader != state.members.end() && knows_learner_quotas(*leader) &&
+  if (leader != state.members.end() && leader->is_firsthand() && knows_learner_quotas(*leader) &&
       knows_learner_quotas(learner) &&
       is_quota_too_small(learner.charged(), learner.quota, leader->quota)) {
     return "The leader does not promote it while the data exceeds its --quota-backend-bytes.";

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/health.h"
+#include "common/text/hex.h"
 #include "proto/inspect.pb.h"
 
 namespace quorate::findings {
@@ -88,6 +89,44 @@ void take_store_view(const quoratepb::OverviewResponse& overview, ClusterState& 
   for (const etcdserverpb::AlarmMember& alarm : overview.alarms()) {
     state.alarms.insert(etcdserverpb::AlarmType_Name(alarm.alarm()));
   }
+}
+
+ClusterState own_view(const quoratepb::OverviewResponse& overview,
+                      std::span<const std::uint64_t> reporters) {
+  ClusterState state{.members = {}, .has_member_list = true, .now = overview.time()};
+  take_store_view(overview, state);
+  const auto runs_quorate = [&](std::uint64_t id) {
+    return id == overview.header().member_id() || std::ranges::count(reporters, id) > 0;
+  };
+  for (const quoratepb::MemberView& view : overview.members()) {
+    MemberState member{.id = view.id(),
+                       .name = view.name().empty() ? to_hex(view.id()) : view.name(),
+                       .is_learner = view.learner(),
+                       .has_started = view.connected() || !view.client_urls().empty(),
+                       .peer_urls = {view.peer_urls().begin(), view.peer_urls().end()},
+                       .is_unfit = view.unfit(),
+                       .responds = view.connected()};
+    take_peer_view(view, member);
+    member.will_be_promoted &= runs_quorate(overview.leader());
+    for (const std::uint64_t to : view.dials()) member.dials[to] = true;
+    for (const std::uint64_t to : view.cannot_dial()) member.dials[to] = false;
+    member.has_raised_nospace = std::ranges::any_of(overview.alarms(), [&](const auto& alarm) {
+      return alarm.memberid() == view.id() && alarm.alarm() == etcdserverpb::NOSPACE;
+    });
+    if (view.id() == overview.header().member_id()) {
+      take_overview(overview, member);
+      state.viewer = member.name;
+    } else if (member.responds) {
+      take_condition(view, member);
+      member.is_secondhand = true;
+      member.is_quorate = runs_quorate(view.id());
+      member.is_leader = view.id() == overview.leader();
+      member.has_leader = overview.leader() != 0;
+    }
+    state.members.push_back(std::move(member));
+  }
+  std::ranges::stable_sort(state.members, {}, &MemberState::name);
+  return state;
 }
 
 }  // namespace quorate::findings

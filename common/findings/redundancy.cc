@@ -14,7 +14,7 @@ namespace quorate::findings {
 namespace {
 
 bool is_fit(const MemberState& member) {
-  return is_active(member) && !member.is_corrupt && !member.has_read_errors &&
+  return is_active(member) && !member.is_unfit && !member.is_corrupt && !member.has_read_errors &&
          !(member.lag > kLagEntriesMax);
 }
 

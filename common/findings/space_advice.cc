@@ -28,7 +28,8 @@ std::string compaction_advice(const ClusterState& state) {
 // learner leaves the compactions to the voters.
 bool compacts_by_size(const ClusterState& state) {
   return std::ranges::all_of(state.members, [](const MemberState& member) {
-    return member.compacts_by_size || !member.responds || (member.is_learner && member.is_quorate);
+    return member.compacts_by_size || !member.is_firsthand() ||
+           (member.is_learner && member.is_quorate);
   });
 }
 
@@ -75,7 +76,7 @@ Finding history_finding(const MemberState& member) {
 const MemberState* roomier_voter(const ClusterState& state, const MemberState& member) {
   const MemberState* best = &member;
   for (const MemberState& voter : state.members) {
-    if (voter.is_learner || !voter.responds || voter.has_raised_nospace) continue;
+    if (voter.is_learner || !voter.is_firsthand() || voter.has_raised_nospace) continue;
     // Quorate always reports its quota, so 0 means that it has none.
     if (voter.quota == 0 && voter.is_quorate) return &voter;
     if (voter.quota > best->quota && voter.charged() < voter.quota) best = &voter;

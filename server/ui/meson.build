@@ -38,7 +38,6 @@ ui_page = files(
   'page/data/edits.js',
   'page/data/escapes.js',
   'page/data/excerpts.js',
-  'page/data/health.js',
   'page/data/json.js',
   'page/data/permissions.js',
   'page/data/ranges.js',

@@ -84,6 +84,7 @@ v3_lib = static_library(
   dependencies : [
     common_dep, proto_dep, message_dep, grpc_wire_dep, message_json_dep, net_dep, replica_dep,
     metrics_dep, concurrency_dep, http_server_dep, inspect_dep, pack_dep, audit_dep, kube_dep,
+    findings_dep,
   ],
 )
 v3_dep = declare_dependency(

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "common/findings/cluster_state.h"
 #include "common/text/utf8.h"
 #include "proto/inspect.pb.h"
 #include "server/backend/read/value_sizes.h"
@@ -125,6 +126,28 @@ void Inspector::describe_self(quoratepb::MemberView& self) const {
   self.set_root_password_unused(!runtime_.config.auth.root_password_variable.empty() &&
                                 !cluster_.replica().access().is_on());
   self.set_clients_shed(static_cast<std::int64_t>(clients_shed_.value()));
+}
+
+std::map<std::string, bool> Inspector::ignored_protection(bool is_starting) const {
+  const config::AuthConfig& auth = runtime_.config.auth;
+  // A starting member may not have enabled authentication yet.
+  const bool is_open = !is_starting && !cluster_.replica().access().is_on();
+  std::map<std::string, bool> settings;
+  for (const config::IgnoredProtection& each : auth.ignored) {
+    settings[each.setting] = is_open || !each.asks_for_login;
+  }
+  if (!auth.root_password_file.empty()) settings["--root-password-file"] = is_open;
+  return settings;
+}
+
+void Inspector::add_gauges(findings::MemberState& self) const {
+  const auto& disk = runtime_.metrics.disk;
+  self.wal_wait_seconds = static_cast<std::int64_t>(disk.wal_wait.value());
+  self.has_slow_fsyncs = disk.wal_is_slow.value() > 0;
+  if (self.has_slow_fsyncs) self.fsync_seconds = disk.wal_recent_fsync.value();
+  for (const auto& [setting, is_ignored] : ignored_protection(self.is_starting)) {
+    if (is_ignored) self.ignored_protection.push_back(setting);
+  }
 }
 
 void Inspector::describe(quoratepb::OverviewResponse& response) const {

@@ -2,6 +2,7 @@
 // connections, the backups and the certificates.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -44,6 +45,9 @@ class Inspector final : public v3::Inspection {
   void describe_self(quoratepb::MemberView& self) const override;
   void describe(quoratepb::OverviewResponse& response) const override;
   void add_settings(quoratepb::OverviewResponse& response) const override;
+  void add_gauges(findings::MemberState& self) const override;
+  // For each setting that asks for protection and may have no effect: whether it has none now.
+  [[nodiscard]] std::map<std::string, bool> ignored_protection(bool is_starting) const;
 
  private:
   void read_files();

@@ -1,7 +1,6 @@
 // What surrounds every view: the bar at the top, and the notice if the member has a problem.
 import {ApiError, currentUser} from './api/gateway.js';
 import {pulse} from './api/pulse.js';
-import {findings, hasUnknownLinks, outOfService} from './data/health.js';
 import {VIEWS, parseRoute} from './data/route.js';
 import {counted} from './data/units.js';
 import {logOut} from './login.js';
@@ -33,12 +32,31 @@ function health() {
   if (!overview) return ['', 'Connecting'];
   if (overview.isStarting) return ['bad', 'Starting'];
   if (!overview.leader) return ['bad', 'No leader'];
-  const all = findings(overview);
-  if (all.length > 0) return [all[0].level, counted(all.length, 'problem')];
-  return hasUnknownLinks(overview) ? ['', 'Peer links unknown'] : ['good', 'Healthy'];
+  const problems = overview.findings.filter(({isProblem}) => isProblem);
+  if (problems.length > 0) return [problems[0].level, counted(problems.length, 'problem')];
+  if (overview.health !== 'healthy') return ['', 'Health unknown'];
+  return overview.hasUnknownLinks ? ['', 'Peer links unknown'] : ['good', 'Healthy'];
 }
 
-/** @returns {import('./data/health.js').Finding | null} */
+/**
+ * Says why the page cannot show or change keys as usual.
+ * @param {import('./api/cluster.js').Overview} overview
+ */
+function outOfService({leader, members, self, isStarting}) {
+  if (leader && !isStarting) return null;
+  const voters = members.filter((member) => !member.isLearner);
+  const away = voters.filter((member) => !member.isConnected).length;
+  const cause = away > 0 ? `It cannot reach ${away} of ${counted(voters.length, 'member')}.` :
+    leader ? 'It is catching up.' : 'An election is running.';
+  const effect = isStarting ? 'It serves no keys yet.' :
+    'Changes fail until there is a leader, and the keys shown here may be out of date.';
+  return {
+    level: 'bad',
+    title: `${self?.name ?? 'This member'} ${isStarting ? 'is starting' : 'has no leader'}`,
+    advice: `${cause} ${effect}`,
+  };
+}
+
 function worstFinding() {
   const {overview, error} = pulse;
   if (!error) return overview && outOfService(overview);

@@ -22,6 +22,10 @@ class MemberView;
 class OverviewResponse;
 }  // namespace quoratepb
 
+namespace quorate::findings {
+struct MemberState;
+}  // namespace quorate::findings
+
 namespace quorate::v3 {
 
 // An open watch stream. Activity visits the streams, so that they need not keep any counts for it.
@@ -62,6 +66,8 @@ class Inspection {
   // members.
   virtual void describe(quoratepb::OverviewResponse& response) const = 0;
   virtual void add_settings(quoratepb::OverviewResponse& response) const = 0;
+  // Adds the facts for the findings that `status` takes from this member's /metrics.
+  virtual void add_gauges(findings::MemberState& self) const = 0;
 
   // Each Usage that has entered holds a chunk of some tens of megabytes.
   replica::ReadGate usage_gate{2};

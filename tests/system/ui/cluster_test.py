@@ -69,7 +69,10 @@ class Cluster(ConsoleCase):
         self.tab.sees(".health", "Healthy")
         first.kill()
         self.tab.sees(".findings", f"{first.name} is unreachable")
+        self.tab.sees(".findings", "The cluster stops if one more member fails.")
         second.kill()
+        self.tab.sees(".findings", f"--force-new-cluster, once. Of the members that respond, "
+                                   f"choose {member.name}.")
         self.tab.sees("#notice", f"{member.name} has no leader. It cannot reach 2 of 3 members.")
         self.tab.sees(".leases", "No leader")
         self.open("keys", key="kept")
@@ -139,8 +142,8 @@ class Names(ConsoleCase):
         shown = r"a\x1b\xc2\x9b\xe2\x80\xaeé"
         self.open("cluster")
         self.tab.sees_exactly(".members bdi", [shown])
-        self.ask("maintenance/alarm", action="ACTIVATE", memberID=self.member.id(), alarm="NOSPACE")
-        self.tab.sees(".findings", f"Alarm NOSPACE on {shown}")
+        os.rename(self.member.directory, f"{self.member.directory}.moved")
+        self.tab.sees(".findings", r'The data directory of "a\x1b\u009b\u202eé" was moved')
         self.assertNotRegex(self.tab.run("document.title + document.body.textContent"),
                             "[\x1b\x9b\u202e]")
 
@@ -157,7 +160,7 @@ class Corruption(ConsoleCase):
         corrupted.open_shell("UPDATE revisions SET key = CAST('kez' AS BLOB);").communicate()
         corrupted.ask("maintenance/defragment", {})  # brings the change into the mapped file
         self.assertRaises(Wrong, corrupted.get, "key")
-        self.tab.sees(".findings", f"{corrupted.name} has found corruption in its data")
+        self.tab.sees(".findings", f"{corrupted.name} has detected corruption in its data")
         self.tab.sees_exactly(".members tr:has(.warning) bdi", [corrupted.name])
         self.open("keys", corrupted)
         self.tab.sees(".health", f"1 problem on {corrupted.name}")

@@ -32,17 +32,18 @@ const memberOf = (member) => ({
   lag: member.lag_known ? number(member.lag_entries) : null,
   isLagging: Boolean(member.lagging),
   isCorrupt: Boolean(member.damaged),
-  isDiskFull: Boolean(member.disk_full),
-  hasReadErrors: Boolean(member.read_errors),
-  isDiskStalled: Boolean(member.disk_stalled),
-  hasMovedData: Boolean(member.data_moved),
-  hasUnusedPassword: Boolean(member.root_password_unused),
-  lacksClientMemory: Boolean(member.reads_wait),
-  clientsShed: number(member.clients_shed),
-  isUnfit: Boolean(member.unfit),
-  peerUrls: list(member.peer_urls).map(printName),
-  dials: list(member.dials).map(String),
-  cannotDial: list(member.cannot_dial).map(String),
+});
+
+/** @type {Record<string, string>} */
+const TONES = {failing: 'bad', warning: 'warning', remark: 'accent'};
+
+/** @param {any} finding  Its texts have no control characters. */
+const findingOf = ({level, kind, problem, advice}) => ({
+  kind: String(kind),
+  isProblem: level !== 'remark',
+  level: TONES[level] ?? 'warning',
+  title: String(problem).replace(/\.$/, ''),
+  advice: String(advice ?? ''),
 });
 
 export async function readOverview() {
@@ -54,16 +55,12 @@ export async function readOverview() {
     members,
     self: members.find(({id}) => id === response.header.member_id),
     leader: members.find(({id}) => id === response.leader),
-    alarms: list(response.alarms).map(({memberID = '0', alarm}) =>
-      ({memberId: String(memberID), alarm: String(alarm)})),
+    alarms: [...new Set(list(response.alarms).map(({alarm}) => String(alarm)))],
     revision: number(response.header.revision),
     compactRevision: number(response.compact_revision),
     bytes: number(response.db_size),
     bytesInUse: number(response.db_size_in_use),
-    gapBytes: number(response.db_gap_bytes),
-    repackObstacle: String(response.repack_obstacle ?? ''),
     quota: number(response.quota),
-    compactsBySize: Boolean(response.compacts_by_size),
     keys: number(response.keys),
     leases: number(response.leases),
     watchers: number(response.watchers),
@@ -81,15 +78,14 @@ export async function readOverview() {
       interval: number(backup.bucket.interval_seconds),
       isContinuous: Boolean(backup.bucket.continuous),
       isEncrypted: Boolean(backup.bucket.encrypted),
-      hasDroppedEncryption: Boolean(backup.bucket.encryption_dropped),
       isRestorable: Boolean(backup.bucket.restorable),
       age: number(backup.bucket.age_seconds),
       revision: number(backup.bucket.revision),
       error: String(backup.bucket.error ?? ''),
     } : null,
-    certificates: list(response.certificates).map(({purpose, subject = '', not_after: end}) =>
-      ({purpose: String(purpose), subject: printName(subject), notAfter: number(end)})),
-    auditLinesLost: number(response.audit_lines_lost),
+    health: String(response.health ?? ''), // empty if the member has not judged
+    findings: list(response.findings).map(findingOf),
+    hasUnknownLinks: Boolean(response.links_unknown),
     hasV2Keys: Boolean(response.has_v2_keys),
     isStarting: Boolean(response.starting),
     version: String(response.version ?? ''),

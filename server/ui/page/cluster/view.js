@@ -1,6 +1,5 @@
 // The view "Cluster".
 import {pulse} from '../api/pulse.js';
-import {QUOTA_SHARE_MAX, findings} from '../data/health.js';
 import {count, counted, duration, size} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
 import {cardHead, emptyState, loading, notice} from '../widgets/parts.js';
@@ -18,11 +17,17 @@ import {members} from './members.js';
 const figure = (label, value, ...more) => h('div.card.figure', {},
   h('span.muted', {}, label), h('strong', {}, value), h('small.muted', {}, ...more));
 
+/** @param {Overview['findings'][number]} finding  Its commands stand in backticks. */
+const findingNotice = (finding) => notice({...finding,
+  advice: finding.advice.split('`').map((part, at) => (at % 2 ? h('code', {}, part) : part))});
+
 /** @param {Overview} overview  @param {boolean} isOld */
 function figures(overview, isOld) {
   const {leader, keys, bytesInUse, quota, revision, compactRevision, alarms} = overview;
   const connected = overview.members.filter((member) => member.isConnected).length;
   const share = Math.min(1, bytesInUse / quota);
+  const lacksSpace = alarms.includes('NOSPACE') ||
+    overview.findings.some(({kind}) => kind === 'space');
   return [
     isOld ? figure('Leader', 'Unknown', 'state of the members unknown') :
       figure('Leader', leader?.name ?? 'None',
@@ -33,7 +38,7 @@ function figures(overview, isOld) {
     figure('Revision', count(revision),
       compactRevision > 0 ? `history since ${count(compactRevision)}` : 'never compacted'),
     figure('Data', size(bytesInUse), quota <= 0 ? 'no quota' : [
-      h('span.meter', {class: share >= QUOTA_SHARE_MAX ? 'warning' : ''},
+      h('span.meter', {class: lacksSpace ? 'warning' : ''},
         h('span', {style: {width: `${100 * share}%`}})),
       `of ${size(quota)}`]),
   ];
@@ -65,7 +70,7 @@ export class ClusterView {
     show(this.waiting,
       !overview && (error ? emptyState('bad', 'Nothing is known yet') : loading()));
     if (!overview) return;
-    show(this.findings, findings(overview).map(notice));
+    show(this.findings, overview.findings.map(findingNotice));
     show(this.figures, figures(overview, Boolean(error)));
     show(this.members,
       cardHead('Members', !error &&

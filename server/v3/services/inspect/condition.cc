@@ -54,10 +54,7 @@ void add_streams(const Services& services, quoratepb::OverviewResponse& conditio
   }
 }
 
-void merge_condition(const std::string& serialized, quoratepb::OverviewResponse& own) {
-  quoratepb::OverviewResponse other;
-  if (!other.ParseFromString(serialized)) return;
-  if (other.header().cluster_id() != own.header().cluster_id()) return;
+void merge_condition(const quoratepb::OverviewResponse& other, quoratepb::OverviewResponse& own) {
   // A follower that is cut off believes that it has everything, so only the leader is believed.
   const bool is_of_leader = other.header().member_id() == own.leader();
   for (quoratepb::MemberView& member : *own.mutable_members()) {
@@ -106,8 +103,16 @@ quoratepb::OverviewResponse condition_of(const Services& services) {
   return condition;
 }
 
-void merge_poll(const Inspection::Poll& poll, quoratepb::OverviewResponse& own) {
-  for (const std::string& condition : poll.conditions) merge_condition(condition, own);
+std::vector<std::uint64_t> merge_poll(const Inspection::Poll& poll,
+                                      quoratepb::OverviewResponse& own) {
+  std::vector<std::uint64_t> reporters;
+  for (const std::string& condition : poll.conditions) {
+    quoratepb::OverviewResponse other;
+    if (!other.ParseFromString(condition)) continue;
+    if (other.header().cluster_id() != own.header().cluster_id()) continue;
+    merge_condition(other, own);
+    reporters.push_back(other.header().member_id());
+  }
   for (quoratepb::MemberView& member : *own.mutable_members()) {
     const bool is_self = member.id() == own.header().member_id();
     if (is_self) {
@@ -119,6 +124,7 @@ void merge_poll(const Inspection::Poll& poll, quoratepb::OverviewResponse& own) 
       if (member.id() == voter.id.value()) member.set_unfit(!voter.is_fit);
     }
   }
+  return reporters;
 }
 
 DiskState disk_in(const std::string& condition) {

@@ -7,7 +7,9 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
+#include <vector>
 
 #include "server/v3/rpc/inspection.h"
 #include "server/v3/rpc/services.h"
@@ -21,8 +23,9 @@ namespace quorate::v3 {
 [[nodiscard]] quoratepb::OverviewResponse condition_of(const Services& services);
 
 // Adds the results of a poll to this member's condition. Ignores a malformed condition, and one of
-// another cluster.
-void merge_poll(const Inspection::Poll& poll, quoratepb::OverviewResponse& own);
+// another cluster. Returns the members whose condition it has added.
+std::vector<std::uint64_t> merge_poll(const Inspection::Poll& poll,
+                                      quoratepb::OverviewResponse& own);
 
 // The disk of the member that has sent this condition. Writable if the member does not report it.
 [[nodiscard]] DiskState disk_in(const std::string& condition);

@@ -2,7 +2,10 @@
 #include <algorithm>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "common/findings/diagnosis.h"
+#include "common/findings/overview_facts.h"
 #include "proto/inspect.pb.h"
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/inspection.h"
@@ -27,12 +30,36 @@ void describe_members(const Services& services, quoratepb::OverviewResponse& res
   }
 }
 
+// The findings rest on the finished response, so they reveal nothing that it leaves out.
+void add_findings(const Services& services, const std::vector<std::uint64_t>& reporters,
+                  bool sees_settings, quoratepb::OverviewResponse& response) {
+  // A joining member does not list itself until it has the cluster's data.
+  const std::uint64_t id = response.header().member_id();
+  if (std::ranges::count(response.members(), id, &quoratepb::MemberView::id) == 0) return;
+  findings::ClusterState state = findings::own_view(response, reporters);
+  findings::MemberState& self = *std::ranges::find(state.members, id, &findings::MemberState::id);
+  services.inspection->add_gauges(self);
+  if (!sees_settings && !self.ignored_protection.empty()) self.ignored_protection = {"A setting"};
+  const findings::Diagnosis diagnosis = judge(state, findings::kCertificateDays);
+  response.set_health(health_name(diagnosis.health));
+  response.set_links_unknown(!diagnosis.can_lose_member.has_value());
+  for (const findings::Finding& finding : diagnosis.findings) {
+    quoratepb::Finding& out = *response.add_findings();
+    out.set_level(level_name(finding));
+    out.set_kind(finding.kind);
+    out.set_problem(finding.problem);
+    out.set_advice(finding.advice);
+  }
+}
+
 // `poll` is null if the other members were not asked.
-quoratepb::OverviewResponse overview_of(const Services& services, const Inspection::Poll* poll) {
+quoratepb::OverviewResponse overview_of(const Services& services, const Inspection::Poll* poll,
+                                        bool sees_settings) {
   const replica::Replica& replica = services.replica;
   quoratepb::OverviewResponse response = condition_of(services);
   describe_members(services, response);
-  if (poll != nullptr) merge_poll(*poll, response);
+  std::vector<std::uint64_t> reporters;
+  if (poll != nullptr) reporters = merge_poll(*poll, response);
   for (const auto& alarm : replica.state().alarms().list(etcdserverpb::NONE)) {
     etcdserverpb::AlarmMember& out = *response.add_alarms();
     out.set_memberid(alarm.member.value());
@@ -63,6 +90,7 @@ quoratepb::OverviewResponse overview_of(const Services& services, const Inspecti
     response.clear_repack_obstacle();
     response.clear_kept_backends();
   }
+  add_findings(services, reporters, sees_settings, response);
   return response;
 }
 
@@ -82,10 +110,10 @@ void inspect_overview(Services& services, const CallPtr& call, std::string_view 
   services.inspection->refresh([&services, call, request] {
     auto respond = [&services, call, request](const Inspection::Poll* poll) {
       if (!call->is_open()) return;
-      quoratepb::OverviewResponse response = overview_of(services, poll);
-      if (request.settings() && !response.starting() && may_see_settings(services, *call)) {
-        services.inspection->add_settings(response);
-      }
+      const bool sees_settings =
+          services.phase != Phase::starting && may_see_settings(services, *call);
+      quoratepb::OverviewResponse response = overview_of(services, poll, sees_settings);
+      if (request.settings() && sees_settings) services.inspection->add_settings(response);
       call->send(Reply{response});
     };
     if (!request.ask_members()) return respond(nullptr);

@@ -191,12 +191,9 @@ v3::HandlerSources Frontend::handler_sources(backend::Backend& backend, Cluster&
     const bool is_open = services_.phase != v3::Phase::starting && !replica_.access().is_on();
     const bool has_variable = !runtime_.config.auth.root_password_variable.empty();
     runtime_.metrics.server.root_password_unused.set(is_open && has_variable ? 1 : 0);
-    for (const config::IgnoredProtection& each : runtime_.config.auth.ignored) {
-      const bool is_ignored = is_open || !each.asks_for_login;
-      metrics.server.protection_ignored.with({each.setting}).set(is_ignored ? 1 : 0);
-    }
-    if (!runtime_.config.auth.root_password_file.empty()) {
-      metrics.server.protection_ignored.with({"--root-password-file"}).set(is_open ? 1 : 0);
+    for (const auto& [setting, is_ignored] :
+         inspector_.ignored_protection(services_.phase == v3::Phase::starting)) {
+      metrics.server.protection_ignored.with({setting}).set(is_ignored ? 1 : 0);
     }
     metrics.server.unhealthy_voters.set(static_cast<double>(v3::unhealthy_voters(services_)));
     const net::Account& account = *response_budget_.account();

@@ -90,7 +90,7 @@ struct MemberState {
   std::optional<double> fsync_seconds{};  // the mean of the last minute, if it had an fsync
   bool has_slow_fsyncs = false;
   std::optional<bool> serves{};           // a linearizable read, if it has a leader and takes reads
-  std::optional<LogPosition> position{};  // etcd and releases before 0.4 do not tell
+  std::optional<LogPosition> position{};  // etcd does not tell
   std::int64_t size = 0;
   std::int64_t size_in_use = 0;
   std::int64_t quota = 0;  // 0: none, or not known

@@ -262,7 +262,7 @@ void Judge::check_redundancy() {
   if (can_lose || unknown.empty()) diagnosis_.can_lose_member = can_lose;
   if (unknown.empty() || is_own_view()) return;
   if (!state_.revision) return;  // check_view() reports a missing login
-  // Releases before 0.4 cannot ask a voter for us. Its finding `not-reached` says so.
+  // No poll has vouched for such a voter. Its finding `not-reached` says so.
   const auto is_out_of_sight = [](const MemberState* voter) {
     return !is_active(*voter) && voter->is_connected == true;
   };
@@ -514,6 +514,13 @@ void Judge::check_space() {
 void Judge::check_setup(const MemberState& member) {
   const std::string name = shown(member.name);
   if (const auto port = peer_port_finding(member)) diagnosis_.findings.push_back(*port);
+  const auto version = parse_version_number<unsigned>(member.version);
+  if (member.is_quorate && version && version->major == 0 && version->minor < 9) {
+    add(Health::warning, "old-release",
+        fmt::format("{} runs Quorate {}, a release before 0.9.", name, shown(member.version)),
+        "Upgrade it. A rolling upgrade must pass through 0.9. Or stop all members, and start all "
+        "with the new release.");
+  }
   if (member.has_moved_data) {
     add(Health::warning, "data-directory",
         fmt::format("The data directory of {} was moved or mounted over.", name),
@@ -590,13 +597,8 @@ double quota_share(const MemberState& member) {
   return static_cast<double>(member.charged()) / static_cast<double>(member.quota);
 }
 
-bool knows_learner_quotas(const MemberState& member) {
-  const auto version = parse_version_number<unsigned>(member.version);
-  return member.is_quorate && version && (version->major > 0 || version->minor >= 9);
-}
-
 bool can_raise_nospace(const MemberState& member) {
-  return !member.is_learner || !knows_learner_quotas(member);
+  return !member.is_learner || !member.is_quorate;
 }
 
 const MemberState* fullest_of(const ClusterState& state) {

@@ -46,9 +46,7 @@ inline constexpr std::int64_t kCertificateDays = 30;
 [[nodiscard]] std::string role_of(const MemberState& member);
 // 0 to 1, or more; 0 without a quota.
 [[nodiscard]] double quota_share(const MemberState& member);
-// True from Quorate 0.9 on. As a learner, such a member refuses only its own clients, and reports
-// its quota. As the leader, it heeds that report before a promotion.
-[[nodiscard]] bool knows_learner_quotas(const MemberState& member);
+// A learner of Quorate refuses only its own clients.
 [[nodiscard]] bool can_raise_nospace(const MemberState& member);
 // The member that is closest to raising NOSPACE; null if none responds.
 [[nodiscard]] const MemberState* fullest_of(const ClusterState& state);

@@ -15,9 +15,8 @@ namespace quorate::findings {
 
 std::string promotion_advice(const ClusterState& state, const MemberState& learner) {
   const auto leader = std::ranges::find(state.members, true, &MemberState::is_leader);
-  if (leader != state.members.end() && leader->is_firsthand() && knows_learner_quotas(*leader) &&
-      knows_learner_quotas(learner) &&
-      is_quota_too_small(learner.charged(), learner.quota, leader->quota)) {
+  if (leader != state.members.end() && leader->is_firsthand() && leader->is_quorate &&
+      learner.is_quorate && is_quota_too_small(learner.charged(), learner.quota, leader->quota)) {
     return "The leader does not promote it while the data exceeds its --quota-backend-bytes.";
   }
   std::vector<std::string> names;
@@ -52,8 +51,7 @@ std::optional<Finding> peer_port_finding(const MemberState& member) {
   }
   if (dialed == member.peer_urls) return std::nullopt;
   return Finding{Health::healthy, "peer-port",
-                 fmt::format("The peer port of {} is above 65535, so etcd and Quorate 0.8 cannot "
-                             "dial it.",
+                 fmt::format("The peer port of {} is above 65535, so etcd cannot dial it.",
                              shown(member.name)),
                  fmt::format("Run `quoratectl member update {:x} --peer-urls={}`.", member.id,
                              shown(fmt::format("{}", fmt::join(dialed, ","))))};

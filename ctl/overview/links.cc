@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 
-#include "common/json/reader.h"
 #include "common/text/hex.h"
 #include "ctl/overview/metrics_page.h"
 #include "ctl/overview/visit.h"
@@ -28,14 +27,6 @@ std::optional<bool> dial_in_poll(const Visit& visit, std::uint64_t from, std::ui
   return std::ranges::count(view->dials(), to) > 0 ? std::optional{true} : std::nullopt;
 }
 
-std::optional<bool> dial_in_variables(const Visit& visit, std::uint64_t from, std::uint64_t to) {
-  const std::uint64_t self = visit.member_id();
-  if (self != from && self != to) return std::nullopt;
-  const json::Value streams = json::Value::parse(visit.variables())["raft.status"]["connections"];
-  return streams[to_hex(self == from ? to : from)][self == from ? "outgoing" : "incoming"]
-      .as<bool>();
-}
-
 // Each failed dial makes a peer inactive. etcd has no series for a peer that was never active.
 std::optional<bool> dial_in_metrics(const Visit& visit, std::uint64_t to) {
   if (visit.metrics().empty()) return std::nullopt;
@@ -53,9 +44,7 @@ std::optional<bool> best_evidence(const Reached& visits, std::uint64_t from, std
   }
   std::optional<bool> stream;
   for (const Visit* visit : visits) {
-    for (const auto told : {dial_in_poll(*visit, from, to), dial_in_variables(*visit, from, to)}) {
-      if (told) stream = *told && stream.value_or(true);
-    }
+    if (const auto told = dial_in_poll(*visit, from, to)) stream = *told && stream.value_or(true);
   }
   return stream || own == visits.end() ? stream : dial_in_metrics(**own, to);
 }

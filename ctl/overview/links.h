@@ -2,8 +2,8 @@
 //
 // The evidence on whether a can dial b, the best first:
 //
-//   a has just sent a request to b      Quorate from 0.4, in an Overview with ask_members
-//   a or b reports a's stream to b      the same Overview of any member; /debug/vars of 0.2 and 0.3
+//   a has just sent a request to b      Quorate, in an Overview with ask_members
+//   a or b reports a's stream to b      the same Overview of any member
 //   a counts b as an active peer        etcd_network_active_peers, of any server
 //
 // The last two may be five seconds old.

@@ -69,10 +69,7 @@ Visit::Visit(std::unique_ptr<v3::Client> client, std::chrono::nanoseconds timeou
   ask(rpc::kOverview, request, overview);
   ask(rpc::kStatus, {}, status);
   ask(rpc::kMemberList, {}, list);
-  if (detail == Detail::report) ask_variables();
-}
-
-void Visit::ask_variables() {
+  if (detail != Detail::report) return;
   const auto take_variables = [this](Result<http::Response> page) {
     if (page) variables_ = std::move(page->body);
   };
@@ -80,7 +77,7 @@ void Visit::ask_variables() {
 }
 
 // A peer may miss one poll because it is busy, so a fault counts only if a second poll finds it
-// too. A release before 0.4 reports its links only in /debug/vars.
+// too.
 void Visit::ask_peers() {
   const auto& members = overview->members();
   if (std::ranges::count(members, false, &quoratepb::MemberView::learner) < 2) return;
@@ -92,8 +89,7 @@ void Visit::ask_peers() {
     poll = std::move(*result);
     const auto own = std::ranges::find(poll->members(), member_id(), &quoratepb::MemberView::id);
     if (!is_first || own == poll->members().end()) return;
-    if (!own->cannot_dial().empty()) return ask_peers();
-    if (own->dials().empty()) ask_variables();
+    if (!own->cannot_dial().empty()) ask_peers();
   };
   round_.call(client_->core(), rpc::kOverview, request, take, kFailingFast);
 }

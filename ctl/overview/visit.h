@@ -26,7 +26,6 @@ class Visit {
   [[nodiscard]] const std::string& endpoint() const { return client_->config().endpoints[0]; }
   [[nodiscard]] std::string_view metrics() const;  // empty if they have not come
   [[nodiscard]] std::uint64_t member_id() const;   // 0 if it is not known
-  [[nodiscard]] const std::string& variables() const { return variables_; }  // may be empty
   // True if the machine says that it waits to found or join a cluster.
   [[nodiscard]] bool is_waiting() const;
   // Why the status, or else the list of members, has not come.
@@ -52,14 +51,13 @@ class Visit {
            std::optional<Response>& response);
   void read_if_led();
   void ask_peers();
-  void ask_variables();
 
   std::unique_ptr<v3::Client> client_;
   client::Round round_;
   std::optional<Error> error_;
   http::Response page_;
   bool has_read_ = false;
-  std::string variables_;  // /debug/vars
+  std::string variables_;  // /debug/vars; only for a report
 };
 
 }  // namespace quorate::ctl::overview

@@ -1,4 +1,4 @@
-// What `status` says about a learner with a small quota depends on the members' releases.
+// What `status` says about a learner with a small quota depends on which members run etcd.
 #include <string>
 #include <vector>
 
@@ -10,16 +10,18 @@
 namespace quorate::findings {
 namespace {
 
-ClusterState with_small_learner(const char* leader_version, const char* learner_version) {
-  MemberState leader{.id = 1, .name = "a", .responds = true, .is_quorate = true};
-  leader.size_in_use = 100;
+enum class Server : bool { etcd, quorate };
+
+ClusterState with_small_learner(Server of_leader, Server of_learner) {
+  MemberState leader{.id = 1, .name = "a", .responds = true};
+  leader.size = leader.size_in_use = 100;
   MemberState learner = leader;
-  leader.version = leader_version;
+  leader.is_quorate = of_leader == Server::quorate;
   leader.is_leader = true;
   leader.quota = 1000;
   learner.id = 2;
   learner.name = "b";
-  learner.version = learner_version;
+  learner.is_quorate = of_learner == Server::quorate;
   learner.is_learner = true;
   learner.quota = 50;
   ClusterState state;
@@ -27,19 +29,18 @@ ClusterState with_small_learner(const char* leader_version, const char* learner_
   return state;
 }
 
-TEST_CASE("a promotion waits for the quota only if the leader and the learner are 0.9 or later") {
-  const auto waits = [](const char* leader, const char* learner) {
+TEST_CASE("a promotion waits for the quota only if the leader and the learner run Quorate") {
+  const auto waits = [](Server leader, Server learner) {
     const ClusterState state = with_small_learner(leader, learner);
     return promotion_advice(state, state.members[1]).starts_with("The leader does not promote");
   };
-  CHECK(waits("0.9.0+ec4945e", "0.9.0"));
-  CHECK(waits("1.0.0", "0.10.0"));
-  CHECK(!waits("0.8.0", "0.9.0"));
-  CHECK(!waits("0.9.0", "0.8.0+ec4945e"));
+  CHECK(waits(Server::quorate, Server::quorate));
+  CHECK(!waits(Server::etcd, Server::quorate));
+  CHECK(!waits(Server::quorate, Server::etcd));
 }
 
-TEST_CASE("the small quota of a learner before 0.9 endangers the whole cluster") {
-  const ClusterState state = with_small_learner("0.9.0", "0.8.0");
+TEST_CASE("the small quota of a learner of etcd endangers the whole cluster") {
+  const ClusterState state = with_small_learner(Server::quorate, Server::etcd);
   std::vector<Finding> findings;
   add_space_findings(state, findings);
   CHECK(findings.empty());

@@ -9,6 +9,7 @@
 #include "common/findings/redundancy.h"
 #include "common/small_quota.h"
 #include "common/text/dialed_url.h"
+#include "common/text/shell_word.h"
 #include "common/text/shown.h"
 
 namespace quorate::findings {
@@ -54,7 +55,7 @@ std::optional<Finding> peer_port_finding(const MemberState& member) {
                  fmt::format("The peer port of {} is above 65535, so etcd cannot dial it.",
                              shown(member.name)),
                  fmt::format("Run `quoratectl member update {:x} --peer-urls={}`.", member.id,
-                             shown(fmt::format("{}", fmt::join(dialed, ","))))};
+                             shell_word(fmt::format("{}", fmt::join(dialed, ","))))};
 }
 
 }  // namespace quorate::findings

@@ -53,7 +53,8 @@ std::string shell_quoted(std::string_view text) {
 }
 
 std::string shell_word(std::string_view text) {
-  const bool is_plain = !text.empty() && std::ranges::all_of(text, [](char c) {
+  // zsh replaces =name with the path of that program.
+  const bool is_plain = !text.empty() && text[0] != '=' && std::ranges::all_of(text, [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
            std::string_view{"%+,-./:=@_"}.find(c) != std::string_view::npos;
   });

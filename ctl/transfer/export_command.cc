@@ -401,8 +401,8 @@ Outcome<> Export::export_to(v3::Context& context, const std::vector<std::string>
   if (sources->backup) sources->backup->hint_at_v2();
   if (!counts) return counts.error();
   if (args.size() == 1 && counts->keys == 0 && format_from_name(args[0])) {
-    return bad_args(fmt::format(
-        "no key begins with {0}. To write all keys to that file, run: export '' {0}", args[0]));
+    return bad_args(fmt::format("no key begins with {}. To write all keys to that file, run: {}",
+                                args[0], shell_command("export ''", {args[0]})));
   }
   // --format is the way to replace a file of another kind.
   if (*by_flag && plan_.old.content != OldFile::Content::settings) plan_.old_settings = {};

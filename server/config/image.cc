@@ -137,7 +137,7 @@ void check_new_store(const MemberConfig& member, const Path& own, const Path& ch
         fmt::format("a volume holds a store in {0}, but the image's preset for ETCD_DATA_DIR would "
                     "create an empty one in {1}. Set ETCD_DATA_DIR={2} to use {3}. For a new "
                     "store, pass --data-dir={5}{4}",
-                    fmt::join(stores, " and in "), chosen.string(), value,
+                    fmt::join(stores, " and in "), chosen.string(), shell_word(value),
                     stores.size() == 1 ? "the existing store" : "the first",
                     has_script ? " and set ETCD_DATA_DIR to the empty string" : "",
                     shell_word(chosen.string())));

@@ -159,16 +159,17 @@ std::string archive_fact(const ClusterState& state) {
 
 std::string certificates_fact(const ClusterState& state) {
   std::optional<std::int64_t> first;
-  bool has_etcd = false;
   for (const MemberState& member : state.members) {
     for (const findings::Certificate& certificate : member.certificates) {
       first = std::min(first.value_or(certificate.not_after), certificate.not_after);
-      has_etcd = has_etcd || !member.is_quorate;
     }
   }
-  if (!first) return {};
-  return "the first " + findings::ending_text(*first - state.now) +
-         (has_etcd ? "; etcd does not expose its peer certificates" : "");
+  return first ? "the first " + findings::ending_text(*first - state.now) : "";
+}
+
+// A machine that does not respond shows its certificate too, but not which server it runs.
+bool is_etcd_with_tls(const MemberState& member) {
+  return member.responds && !member.is_quorate && !member.certificates.empty();
 }
 
 std::string quorum_fact(const ClusterState& state, const Diagnosis& diagnosis) {
@@ -202,7 +203,10 @@ std::string facts_block(const ClusterState& state, const Diagnosis& diagnosis,
   add("Backup", fitted(backup_fact(state)));
   add("Archive", archive_fact(state));
   add("Bucket", fitted(bucket_fact(state)));
-  add("Certificates", fitted(certificates_fact(state)));
+  add("Certificates", certificates_fact(state));
+  if (std::ranges::any_of(state.members, is_etcd_with_tls)) {
+    add("", "etcd does not expose its peer certificates");
+  }
   return out;
 }
 

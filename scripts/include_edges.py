@@ -81,7 +81,7 @@ FOLDERS = {
     # the wiring with the periodic tasks, and main.cc.
     "server/runtime": "common server/auth server/backend server/bootstrap/repair server/config"
                       " server/datadir server/http server/lease server/metrics server/net"
-                      " server/peer server/replica server/wal",
+                      " common/tls server/peer server/replica server/wal",
     "server/bootstrap": "common common/boltfile common/tls server/bootstrap/discovery"
                         " server/bootstrap/founding server/bootstrap/join server/bootstrap/repair"
                         " server/bootstrap/decision server/bootstrap/probe"

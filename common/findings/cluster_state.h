@@ -85,6 +85,7 @@ struct MemberState {
   bool has_read_errors = false;
   bool lacks_client_memory = false;
   bool has_moved_data = false;
+  bool lacks_join_ca = false;
   bool has_unused_password = false;       // ETCD_ROOT_PASSWORD is set, but authentication is off
   std::int64_t wal_wait_seconds = 0;      // how long its disk has finished no pending write
   std::optional<double> fsync_seconds{};  // the mean of the last minute, if it had an fsync

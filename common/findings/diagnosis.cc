@@ -83,6 +83,7 @@ class Judge {
       check_space();
       add_space_findings(state_, diagnosis_.findings);
       for (const MemberState& member : state_.members) check_setup(member);
+      check_join_cas();
       add_backup_findings(state_, diagnosis_.findings);
       for (const MemberState& member : state_.members) check_audit(member);
     }
@@ -124,6 +125,7 @@ class Judge {
   void check_disks();
   void check_space();
   void check_setup(const MemberState& member);
+  void check_join_cas();
   void check_audit(const MemberState& member);
   void check_certificates(std::int64_t days);
 
@@ -538,6 +540,20 @@ void Judge::check_setup(const MemberState& member) {
         fmt::format("{} of {} asks for protection, but has no effect.", shown(setting), name),
         "Its server log names the remedy at each start. Apply that, or remove the setting.");
   }
+}
+
+// Only a remark, because the cluster works.
+void Judge::check_join_cas() {
+  std::vector<std::string> names;
+  for (const MemberState& member : state_.members) {
+    if (member.lacks_join_ca) names.push_back(shown(member.name));
+  }
+  if (names.empty()) return;
+  add(Health::healthy, "join-ca",
+      fmt::format("{} could not join again after the loss of a disk: --join does not trust the CA "
+                  "of the members' certificates.",
+                  listed(names)),
+      "Add --join-cacert with the CA of the members' --cert-file.");
 }
 
 void Judge::check_audit(const MemberState& member) {

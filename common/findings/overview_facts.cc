@@ -45,6 +45,7 @@ void take_overview(const quoratepb::OverviewResponse& overview, MemberState& mem
   for (const auto& kept : overview.kept_backends())
     member.kept_backends[kept.path()] = kept.bytes();
   member.uptime_seconds = overview.uptime_seconds();
+  member.lacks_join_ca = overview.lacks_join_ca();
   member.audit_lines_lost = overview.audit_lines_lost();
   if (!overview.certificates().empty()) member.certificates.clear();
   for (const quoratepb::CertificateView& view : overview.certificates()) {

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "common/log/log.h"
 #include "server/config/config.h"
 #include "server/net/tls/validity.h"
 #include "server/runtime/listening.h"
@@ -23,5 +24,10 @@ struct CertificateFile {
 // Reads the files.
 [[nodiscard]] std::vector<CertificateFile> certificate_files(const config::Config& config,
                                                              const Listeners& listeners);
+
+// Warns and returns true if this machine could not join again after the loss of its disk, because
+// it lacks the members' CA. Its own certificate stands for those of the others. Reads the files.
+[[nodiscard]] bool warn_of_missing_join_ca(const config::Config& config, const Listeners& listeners,
+                                           const Log& log);
 
 }  // namespace quorate

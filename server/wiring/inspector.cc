@@ -65,6 +65,7 @@ Inspector::Inspector(Runtime& runtime, const Listeners& listeners, Cluster& clus
       clients_shed_{clients_shed},
       backend_path_{data_layout(runtime.config.member).backend.string()},
       started_{runtime.clock.now()},
+      lacks_join_ca_{warn_of_missing_join_ca(runtime.config, listeners, runtime.log)},
       poll_{runtime.loop.event_loop(), cluster.transport(), cluster.replica()},
       certificates_{certificate_files(runtime.config, listeners)},
       kept_{find_kept_backends(data_layout(runtime.config.member))} {}
@@ -165,6 +166,7 @@ void Inspector::describe(quoratepb::OverviewResponse& response) const {
   }
   response.set_has_v2_keys(runtime_.config.http.enable_v2 &&
                            cluster_.replica().state().v2_store().has_keys());
+  response.set_lacks_join_ca(lacks_join_ca_);
   response.set_audit_lines_lost(auditing_.lines_lost_lately());
   response.set_client_connections(static_cast<std::int64_t>(listeners_.clients.connections()));
   fill_backup(runtime_.config.backup, cluster_.backups().report(), *response.mutable_backup());

@@ -59,6 +59,7 @@ class Inspector final : public v3::Inspection {
   const metrics::Gauge& clients_shed_;
   const std::string backend_path_;
   const Clock::Steady started_;
+  const bool lacks_join_ca_;
   HealthPoll poll_;
   std::vector<CertificateFile> certificates_;
   KeptBackends kept_;

@@ -90,6 +90,7 @@ quoratepb::OverviewResponse overview_of(const Services& services, const Inspecti
     response.clear_repack_obstacle();
     response.clear_kept_backends();
   }
+  if (!sees_settings) response.clear_lacks_join_ca();
   add_findings(services, reporters, sees_settings, response);
   return response;
 }

@@ -67,6 +67,11 @@ Result<MemberList> list_in(const Result<Response>& response) {
 }
 
 std::string reason_of(const Error& error) {
+  if (error.connect_failure == ConnectFailure::untrusted) {
+    return error.message +
+           "; check that --join-cacert names the CA of the members' --cert-file, and that the "
+           "certificate has a SAN for this host";
+  }
   if (!client::serves_no_clients(error.message)) return error.message;
   return "this is not a client port (HTTP status 404); --join takes client URLs, usually with port "
          "2379, not peer URLs";

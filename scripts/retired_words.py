@@ -101,7 +101,7 @@ KEPT_IN = {
     "authority": ("common/grpc/", "common/text/url.cc", "ctl/v3/client/http_get.cc", "server/http/",
                   "server/net/http", "server/net/threads/", "server/v3/", "tests/unit/http/policy_",
                   "tests/unit/net/http", "tests/unit/net/relay_", "tests/unit/net/session_world.h",
-                  "common/findings/cluster_state.h", "common/findings/diagnosis.cc",
+                  "common/findings/cluster_state.h", "common/findings/setup_findings.cc",
                   "server/runtime/certificate_files."),
     # Released fields and values.
     "damaged": ("common/findings/", "ctl/overview/gather.cc",

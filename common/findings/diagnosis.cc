@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <map>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -12,24 +11,15 @@
 #include "common/findings/backup_findings.h"
 #include "common/findings/member_advice.h"
 #include "common/findings/redundancy.h"
+#include "common/findings/setup_findings.h"
 #include "common/findings/space_advice.h"
 #include "common/lag.h"
 #include "common/slow_fsync.h"
 #include "common/text/figures.h"
 #include "common/text/shown.h"
-#include "common/text/version_number.h"
 
 namespace quorate::findings {
 namespace {
-
-constexpr std::int64_t kDaySeconds = 24 * 60 * 60;
-
-// "a", "a and b", "a, b and c"
-std::string listed(std::vector<std::string> names, const char* word = "and") {
-  const std::string last = names.back();
-  names.pop_back();
-  return names.empty() ? last : fmt::format("{} {} {}", fmt::join(names, ", "), word, last);
-}
 
 // A member that has no descriptors or memory for another client still serves its metrics.
 bool rejects_clients(const MemberState& member) {
@@ -47,14 +37,6 @@ constexpr const char* kSplitAdvice =
 std::string waiting_problem(const MemberState& machine) {
   return shown(machine.endpoint) +
          " is not a member yet: it is waiting to bootstrap or join a cluster.";
-}
-
-std::string certificate_name(const std::string& purpose) {
-  if (purpose == "client") return "--cert-file";
-  if (purpose == "peer") return "--peer-cert-file";
-  if (purpose == "client authority") return "client CA certificate";
-  if (purpose == "peer authority") return "peer CA certificate";
-  return shown(purpose) + " certificate";
 }
 
 class Judge {
@@ -82,12 +64,11 @@ class Judge {
       check_disks();
       check_space();
       add_space_findings(state_, diagnosis_.findings);
-      for (const MemberState& member : state_.members) check_setup(member);
-      check_join_cas();
+      add_setup_findings(state_, diagnosis_.findings);
       add_backup_findings(state_, diagnosis_.findings);
       for (const MemberState& member : state_.members) check_audit(member);
     }
-    check_certificates(certificate_days);
+    add_certificate_findings(state_, certificate_days, diagnosis_.findings);
     std::ranges::stable_sort(diagnosis_.findings, std::greater{}, &Finding::health);
     if (!diagnosis_.findings.empty()) diagnosis_.health = diagnosis_.findings.front().health;
     if (diagnosis_.health == Health::healthy) diagnosis_.headline = "The cluster is healthy.";
@@ -124,10 +105,7 @@ class Judge {
   void check_view();
   void check_disks();
   void check_space();
-  void check_setup(const MemberState& member);
-  void check_join_cas();
   void check_audit(const MemberState& member);
-  void check_certificates(std::int64_t days);
 
   const ClusterState& state_;
   Voters voters_;
@@ -513,49 +491,6 @@ void Judge::check_space() {
       *advice);
 }
 
-void Judge::check_setup(const MemberState& member) {
-  const std::string name = shown(member.name);
-  if (const auto port = peer_port_finding(member)) diagnosis_.findings.push_back(*port);
-  const auto version = parse_version_number<unsigned>(member.version);
-  if (member.is_quorate && version && version->major == 0 && version->minor < 9) {
-    add(Health::warning, "old-release",
-        fmt::format("{} runs Quorate {}, a release before 0.9.", name, shown(member.version)),
-        "Upgrade it. A rolling upgrade must pass through 0.9. Or stop all members, and start all "
-        "with the new release.");
-  }
-  if (member.has_moved_data) {
-    add(Health::warning, "data-directory",
-        fmt::format("The data directory of {} was moved or mounted over.", name),
-        "The server still writes to the old files, which its next start will not use. To keep "
-        "these writes, undo the move or the mount before a restart. Check --wal-dir too.");
-  }
-  if (member.has_unused_password) {
-    add(Health::warning, "root-password",
-        fmt::format("ETCD_ROOT_PASSWORD of {} protects nothing: authentication is disabled.", name),
-        "The variable applies only to a new store. Run `quoratectl user add root` and `quoratectl "
-        "auth enable`, or remove the variable.");
-  }
-  for (const std::string& setting : member.ignored_protection) {
-    add(Health::warning, "ignored-protection",
-        fmt::format("{} of {} asks for protection, but has no effect.", shown(setting), name),
-        "Its server log names the remedy at each start. Apply that, or remove the setting.");
-  }
-}
-
-// Only a remark, because the cluster works.
-void Judge::check_join_cas() {
-  std::vector<std::string> names;
-  for (const MemberState& member : state_.members) {
-    if (member.lacks_join_ca) names.push_back(shown(member.name));
-  }
-  if (names.empty()) return;
-  add(Health::healthy, "join-ca",
-      fmt::format("{} could not join again after the loss of a disk: --join does not trust the CA "
-                  "of the members' certificates.",
-                  listed(names)),
-      "Add --join-cacert with the CA of the members' --cert-file.");
-}
-
 void Judge::check_audit(const MemberState& member) {
   if (member.audit_lines_lost == 0) return;
   add(Health::warning, "audit",
@@ -565,28 +500,16 @@ void Judge::check_audit(const MemberState& member) {
       "an hour after the last lost line.");
 }
 
-// Members often share a certificate, which then makes one finding.
-void Judge::check_certificates(std::int64_t days) {
-  std::map<std::tuple<std::int64_t, std::string, std::string>, std::vector<std::string>> ending;
-  for (const MemberState& member : state_.members) {
-    for (const auto& [purpose, subject, not_after] : member.certificates) {
-      if (not_after > state_.now && (not_after - state_.now) / kDaySeconds >= days) continue;
-      ending[{not_after, purpose, subject}].push_back(shown(member.name));
-    }
-  }
-  for (const auto& [certificate, names] : ending) {
-    const auto& [not_after, purpose, subject] = certificate;
-    add(Health::warning, "certificate",
-        fmt::format("The {} of {} ({}) {}.", certificate_name(purpose), listed(names),
-                    shown(subject), ending_text(not_after - state_.now)),
-        "Renew it. New connections fail once it has expired.");
-  }
-}
-
 }  // namespace
 
 Diagnosis judge(const ClusterState& state, std::int64_t certificate_days) {
   return Judge{state}.run(certificate_days);
+}
+
+std::string listed(std::vector<std::string> names, const char* word) {
+  const std::string last = names.back();
+  names.pop_back();
+  return names.empty() ? last : fmt::format("{} {} {}", fmt::join(names, ", "), word, last);
 }
 
 const char* health_name(Health health) {

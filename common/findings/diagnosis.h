@@ -50,6 +50,8 @@ inline constexpr std::int64_t kCertificateDays = 30;
 [[nodiscard]] bool can_raise_nospace(const MemberState& member);
 // The member that is closest to raising NOSPACE; null if none responds.
 [[nodiscard]] const MemberState* fullest_of(const ClusterState& state);
+// "a", "a and b", "a, b and c". Requires: a name.
+[[nodiscard]] std::string listed(std::vector<std::string> names, const char* word = "and");
 // "expires in 3 days", "expired 2 hours ago"
 [[nodiscard]] std::string ending_text(std::int64_t seconds_left);
 

@@ -6,6 +6,7 @@ findings_lib = static_library(
   'member_advice.cc',
   'overview_facts.cc',
   'redundancy.cc',
+  'setup_findings.cc',
   'space_advice.cc',
   include_directories : root_inc,
   cpp_args : cold_args,

@@ -117,7 +117,8 @@ export function table(titles, rows) {
 
 /** @param {{level: string, title: string, advice: Child}} finding */
 export const notice = ({level, title, advice}) => h('div.notice', {class: level},
-  icon(level === 'warning' ? 'warning' : 'bad'), h('div', {}, h('strong', {}, `${title}. `), advice));
+  icon(level === 'warning' ? 'warning' : 'bad'),
+  h('div', {}, h('strong', {}, `${title}. `), advice));
 
 /**
  * The keys that a change touches.

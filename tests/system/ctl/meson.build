@@ -57,7 +57,7 @@ foreach name : ['condition', 'export', 'import', 'key_flags']
 endforeach
 
 foreach name : [
-  'backup_past', 'comforts', 'completion', 'contexts', 'culprit', 'du_top', 'recipes',
+  'backup_past', 'comforts', 'completion', 'contexts', 'culprit', 'du_top', 'findings', 'recipes',
   'registration', 'replace', 'secrets', 'slips', 'snapshot_choice', 'status',
 ]
   test(

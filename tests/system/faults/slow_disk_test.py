@@ -98,6 +98,8 @@ class SlowFsyncs(SlowDiskCase):
                 delayed_calls(member.process.pid, "pwrite64", "600ms"):
             wait_for("status names the disk", lambda: member.put("key", "value")
                      and ("warning", "disk") in findings_at(member))
+            finding, = member.ask("inspect/overview", {})["findings"]
+            self.assertIn("The disk of a is slow", finding["problem"])
         member.await_line(SLOW)
         wait_for("the warning ends",
                  lambda: member.put("key", "value")

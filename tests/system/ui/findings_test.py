@@ -1,149 +1,98 @@
-"""The console and `quoratectl status` draw the same conclusions from the same Overview.
+"""The console shows the findings of `quoratectl status`, as far as its member knows the facts."""
 
-A real member would need hours to reach the thresholds, so a stub sends each case's Overview.
-"""
-
-import importlib
+import contextlib
+import http.client
 import json
-import time
-from concurrent.futures import ThreadPoolExecutor
 
 from console_case import ConsoleCase, main
-from support.clients.grpc_calls import grpc, learn_messages
-from support.ctl import run_ctl
+from support.clients.access_client import token
+from support.cluster_member import ClusterMember
+from support.ctl import endpoints, run_ctl
+from support.waiting import Wrong
 
-NOW, HOUR, DAY = int(time.time()), 3600, 86400
-LATE = HOUR + HOUR // 2 + 600  # docs/status.md: half an interval and ten minutes of grace
-IDS = {"a": 1, "b": 2, "c": 3}
-
-
-def backup(age, **more):
-    return {"backup": {"interval_seconds": HOUR, "last_time": age and NOW - age, **more}}
+QUOTA = 2_000_000
 
 
-def bucket(age, **more):
-    return {"backup": {"bucket": {"url": "s3://b/p", "interval_seconds": HOUR, "age_seconds": age,
-                                  "restorable": age is not None, **more}}}
+class Verdict(ConsoleCase):
+    names = ("alpha",)
 
-
-def certificate(left):
-    return {"certificates": [{"purpose": "peer", "subject": "a", "not_after": NOW + left}]}
-
-
-def gaps(percent_in_use, **more):
-    return {"quota": 10**8, "db_size_in_use": percent_in_use * 10**6, "db_gap_bytes": 2 * 10**7,
-            **more}
-
-
-def up(seconds):
-    return {"uptime_seconds": seconds}
-
-
-# How the Overview of the leader, a, differs from a healthy one; a member's name stands for its
-# MemberView. Then the health, and for each finding some words that both programs say.
-CASES = [
-    ({}, "healthy"),
-    (backup(LATE), "healthy"),
-    (backup(LATE + 1), "warning", "backup"),
-    (backup(600, interval_seconds=60), "healthy"),
-    (backup(DAY) | up(600), "healthy"),
-    (backup(DAY) | up(601), "warning", "backup"),
-    (backup(None) | up(LATE), "healthy"),
-    (backup(None) | up(LATE + 1), "warning", "backup"),
-    (backup(1, last_error="no space"), "warning", "need attention"),
-    (bucket(LATE), "healthy"),
-    (bucket(LATE + 1), "warning", "changes"),
-    (bucket(60, continuous=True), "healthy"),
-    (bucket(61, continuous=True), "warning", "changes"),
-    (bucket(DAY, continuous=True) | up(60), "healthy"),
-    (bucket(None) | up(600), "healthy"),
-    (bucket(None) | up(601), "warning", "changes"),
-    (bucket(0, error="denied"), "warning", "need attention"),
-    (bucket(0, encryption_dropped=True), "warning", "which holds encrypted backups"),
-    ({"audit_lines_lost": 2}, "warning", "has lost 2 lines"),
-    (certificate(30 * DAY + HOUR), "healthy"),
-    (certificate(30 * DAY - 1), "warning", "expires in"),
-    (certificate(-1), "warning", "expired"),
-    ({"db_size_in_use": 799}, "healthy"),
-    ({"db_size_in_use": 800}, "warning", "quota"),
-    (gaps(99), "healthy"),
-    (gaps(100), "warning", "quota"),
-    (gaps(80, repack_obstacle="a link"), "warning", "a cannot repack its backend: a link"),
-    (gaps(30, repack_obstacle="a link", a={"disk_full": True}), "warning", "a is full", "repack"),
-    ({"db_size_in_use": 1000, "alarms": [{"memberID": 1, "alarm": "NOSPACE"}]}, "failing",
-     "NOSPACE"),
-    ({"alarms": [{"memberID": 2, "alarm": "CORRUPT"}]}, "failing", "CORRUPT"),
-    ({"b": {"damaged": True, "read_errors": True}}, "warning", "corruption"),
-    ({"b": {"read_errors": True}}, "warning", "b cannot read its disk"),
-    ({"b": {"disk_full": True, "disk_stalled": True}}, "warning", "disk of b is full"),
-    (dict.fromkeys("abc", {"disk_full": True}), "failing", "a is full", "b is full", "c is full"),
-    ({"b": {"disk_stalled": True}}, "warning", "b has stalled"),
-    (dict.fromkeys("bc", {"disk_stalled": True}), "failing", "b has stalled", "c has stalled"),
-    ({"b": {"data_moved": True}}, "warning", "directory of b was moved"),
-    ({"b": {"root_password_unused": True}}, "warning", "of b protects nothing"),
-    ({"b": {"reads_wait": True, "clients_shed": 3}}, "warning", "b delays reads"),
-    ({"b": {"clients_shed": 3}}, "warning", "b has recently cut off 3 clients"),
-    ({"b": {"lag_known": True, "lag_entries": 5001, "lagging": True}}, "warning", "entries behind"),
-    ({"b": {"cannot_dial": [3]}}, "warning", "b cannot dial c"),
-    (dict.fromkeys("ac", {"cannot_dial": [2]}) | {"b": {"connected": False, "client_urls": []}},
-     "warning", "b was added, but has not started"),
-]
-
-
-class Findings(ConsoleCase):
-    names = ("alpha",)  # serves the page
-
-    def setUp(self):
-        super().setUp()
-        learn_messages(self.directory)
-        self.json_format = importlib.import_module("google.protobuf.json_format")
-        self.response_type = importlib.import_module("inspect_pb2").OverviewResponse
-        self.urls = {name: self.stub(name) for name in IDS}
-
-    def stub(self, name):
-        overview = grpc.unary_unary_rpc_method_handler(
-            lambda *_: self.overview(name).SerializeToString())
-        server = grpc.server(ThreadPoolExecutor(1), [
-            grpc.method_handlers_generic_handler("quoratepb.Inspect", {"Overview": overview})])
-        port = server.add_insecure_port("127.0.0.1:0")
-        server.start()
-        self.addCleanup(server.stop, None)
-        return f"http://127.0.0.1:{port}"
-
-    def overview(self, name):
-        members = [{"id": number, "name": each, "client_urls": [self.urls[each]], "connected": True,
-                    "dials": set(IDS.values()) - {number}} | self.case.get(each, {})
-                   for each, number in IDS.items()]
-        own = {field: self.case[field] for field in self.case.keys() - IDS if name == "a"}
-        return self.response_type(header={"cluster_id": 1, "member_id": IDS[name]}, members=members,
-                                  leader=1, time=NOW, **{"quota": 1000} | up(DAY) | own)
-
-    def status(self):
-        done = run_ctl(f"--endpoints={self.urls['a']}", "--command-timeout=30s", "status", "-w",
-                       "json", text=False)
-        found = json.loads(done.stdout)
-        return found["health"], [each["problem"] for each in found["findings"]]
-
-    def console(self):
-        body = self.json_format.MessageToJson(self.overview("a"), preserving_proto_field_name=True)
-        found = self.tab.run(f"""(async () => {{
-          window.fetch = async () => Response.json({body});
-          const overview = await (await import('/ui/api/cluster.js')).readOverview();
-          return (await import('/ui/data/health.js')).findings(overview);
-        }})()""")
-        level = found[0]["level"] if found else "healthy"
-        return level.replace("bad", "failing"), [each["title"] for each in found]
-
-    def test_both_agree_with_the_table(self):
-        self.open("access")
+    def test_a_response_without_findings_is_not_healthy(self):
+        self.open("cluster")
         self.tab.sees(".health", "Healthy")
-        for self.case, health, *words in CASES:
-            for program in (self.status, self.console):
-                with self.subTest(program.__name__, case=self.case):
-                    found, problems = program()
-                    self.assertEqual((found, len(problems)), (health, len(words)), problems)
-                    for each, problem in zip(words, problems):
-                        self.assertIn(each, problem)
+        self.tab.run("""{
+          const fetched = window.fetch;
+          window.fetch = async (url, options) => {
+            const response = await fetched(url, options);
+            if (!String(url).includes('inspect/overview')) return response;
+            const {health, findings, ...rest} = await response.json();
+            return Response.json(rest);
+          };
+        }""")
+        self.tab.sees(".health", "Health unknown")
+
+
+class FullStore(ConsoleCase):
+    flags = (f"--quota-backend-bytes={QUOTA}", "--auto-compaction-retention=0")
+
+    def test_the_alarms_of_all_members_make_the_one_finding_of_status(self):
+        with contextlib.suppress(Wrong):
+            for number in range(100):
+                self.put(f"key{number}", "x" * (QUOTA // 10))
+        for member in self.members:
+            self.ask("maintenance/alarm", action="ACTIVATE", memberID=member.id(), alarm="NOSPACE")
+        self.open("cluster", next(each for each in self.members if each is not self.member))
+
+        def both_agree():
+            report = json.loads(run_ctl(endpoints(self.member), "status", "-w", "json").stdout)
+            return self.tab.texts(".findings .notice") == [
+                f"{each['problem']} {each['advice']}".replace("`", "")
+                for each in report["findings"]]
+        self.tab.sees(".health", "1 problem")
+        self.tab.wait("the console says what status says", both_agree)
+        self.tab.sees(".findings code", "quoratectl compaction")
+        self.tab.sees(".findings code", "quoratectl alarm disarm")
+
+
+class Remarks(ConsoleCase):
+    names = ("alpha",)
+
+    def test_a_remark_is_shown_but_is_no_problem(self):
+        learner = ClusterMember(self.member.program, self.directory, "beta")
+        self.addCleanup(learner.stop_if_running)
+        learner.joins(run_ctl(endpoints(self.member), "member", "add", "beta", "--learner",
+                              f"--peer-urls={learner.peer_url}", status=0).stdout)
+        self.open("cluster")
+        self.tab.sees(".findings", "was added, but has not started")
+        learner.spawn()
+        self.tab.sees(".findings", "beta is a learner, and does not vote.")
+        self.tab.sees(".health", "Healthy")
+
+
+class IgnoredProtection(ConsoleCase):
+    names = ("alpha",)
+
+    def test_only_root_learns_the_setting_and_the_peer_port_nothing(self):
+        member = self.member
+        self.put("key")
+        member.stop()
+        member.start(f"--listen-client-urls=http://0.0.0.0:{member.port}", "--client-cert-auth")
+        self.open("cluster")
+        self.tab.sees(".findings", "--client-cert-auth of alpha asks for protection")
+        with contextlib.closing(http.client.HTTPConnection(member.host, member.peer_port)) as peer:
+            peer.request("GET", "/members/condition")
+            response = peer.getresponse()
+            self.assertEqual(response.status, 200)
+            self.assertNotRegex(response.read(), b"warning|protection|alpha")
+
+        for user in ("root", "ann"):
+            self.ask("auth/user/add", name=user, password=f"{user}'s")
+        self.ask("auth/user/grant", user="root", role="root")
+        self.ask("auth/enable")
+        for user, setting in (("ann", "A setting"), ("root", "--client-cert-auth")):
+            type(self).token = token(member, user, f"{user}'s")
+            overview = self.ask("inspect/overview")
+            self.assertEqual([each["problem"] for each in overview["findings"]],
+                             [f"{setting} of alpha asks for protection, but has no effect."])
 
 
 if __name__ == "__main__":

@@ -60,6 +60,8 @@ CASES = [
     (bucket(None) | up(601), "warning", "changes"),
     (bucket(0, error="denied"), "warning", "need attention"),
     (bucket(0, encryption_dropped=True), "warning", "which holds encrypted backups"),
+    ({"version": "0.8.0+ec4945e"}, "warning", "a runs Quorate 0.8.0+ec4945e, a release before 0.9"),
+    *(({"version": version}, "healthy") for version in ("0.9.0", "0.10.0+ec4945e", "1.0.0")),
     ({"audit_lines_lost": 2}, "warning", "has lost 2 lines"),
     (certificate(30 * DAY + HOUR), "healthy"),
     (certificate(30 * DAY - 1), "warning", "expires in"),

@@ -131,6 +131,12 @@ class Findings(MemberCase):
                 for each, problem in zip(words, problems):
                     self.assertIn(each, problem)
 
+    def test_a_peer_url_is_quoted_in_a_command(self):
+        self.case = {"b": {"peer_urls": ["http://[::1]:72380"]}}
+        finding, = self.status()["findings"]
+        self.assertEqual(finding["advice"],
+                         'Run `quoratectl member update 2 --peer-urls="http://[::1]:6844"`.')
+
 
 if __name__ == "__main__":
     main()

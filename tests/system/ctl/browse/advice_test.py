@@ -42,6 +42,10 @@ class Quoting(AdviceCase):
                     self.assertEqual(self.shell(line, shell, ETCDCTL_ENDPOINTS=self.endpoint),
                                      name + b"/1\nv\n")
 
+    def test_a_leading_equals_sign_is_quoted_for_zsh(self):
+        self.put("=sh/1")
+        self.assertIn('quoratectl get --prefix "=sh"', self.screen("get", "=sh"))
+
     def test_each_hint_works_for_a_key_that_looks_like_a_flag(self):
         self.put("-a/key")
         self.put("-gone/key")

@@ -166,6 +166,9 @@ class OfBothServers:
         at = endpoints(member)
         self.report(at, f"--cacert={cert}", kinds=["certificate"], status=1)
         self.assertRegex(self.text, r"--cert-file of a \(.*db\) expires in (9|10) days")
+        self.assertRegex(self.screen, r"Certificates +the first expires in (9|10) days\n")
+        self.assertEqual("etcd does not expose its peer certificates" in self.text,
+                         self.server == "etcd")
         self.report(at, f"--cacert={cert}", "--certificate-days=5")
         self.report(at, "--certificate-days=5", kinds=["unreachable"], status=2)
         self.assertIn("--cacert", self.text)

@@ -152,6 +152,7 @@ process_tests = {
   'healing/auto_promote' : {'timeout' : 180},
   'healing/join' : {'timeout' : 300},
   'healing/join_access' : {'timeout' : 300},
+  'healing/join_ca' : {'args' : with_ctl, 'timeout' : 300},
   'healing/join_network' : {'args' : with_ctl, 'timeout' : 300},
   'healing/one_mistake' : {'args' : with_ctl, 'timeout' : 300},
   'healing/read_replica' : {'args' : with_ctl, 'timeout' : 300},

@@ -2,6 +2,7 @@
 // for a terminal.
 #pragma once
 
+#include <algorithm>
 #include <compare>
 #include <cstdint>
 #include <map>
@@ -12,6 +13,7 @@
 
 #include "common/error.h"
 #include "common/repack_rule.h"
+#include "proto/inspect.pb.h"
 
 namespace quorate::findings {
 
@@ -19,28 +21,6 @@ struct Certificate {
   std::string purpose;  // "client", "peer", "client authority" or "peer authority"
   std::string subject;
   std::int64_t not_after = 0;  // Unix time
-};
-
-// The backups of --backup-url, as one member sees them.
-struct Bucket {
-  std::string url;
-  std::int64_t interval_seconds = 0;
-  bool is_continuous = false;
-  bool is_encrypted = false;
-  std::optional<std::int64_t> age_seconds;  // of the newest state that it restores
-  std::int64_t revision = 0;
-  std::string error;
-  bool has_dropped_encryption = false;  // another history in the prefix is encrypted
-};
-
-struct Backup {
-  std::int64_t interval_seconds = 0;        // 0: no periodic backups
-  std::optional<std::int64_t> age_seconds;  // of the newest one
-  std::int64_t revision = 0;
-  std::int64_t bytes = 0;
-  std::string error;  // of the newest attempt
-  std::optional<std::int64_t> archived_revision;
-  std::optional<Bucket> bucket{};
 };
 
 // The last entry of a Raft log. The greater one belongs to the newer log (Raft §5.4.1).
@@ -85,7 +65,6 @@ struct MemberState {
   bool has_read_errors = false;
   bool lacks_client_memory = false;
   bool has_moved_data = false;
-  bool lacks_join_ca = false;
   bool has_unused_password = false;       // ETCD_ROOT_PASSWORD is set, but authentication is off
   std::int64_t wal_wait_seconds = 0;      // how long its disk has finished no pending write
   std::optional<double> fsync_seconds{};  // the mean of the last minute, if it had an fsync
@@ -96,24 +75,22 @@ struct MemberState {
   std::int64_t size_in_use = 0;
   std::int64_t quota = 0;  // 0: none, or not known
   bool has_raised_nospace = false;
-  bool compacts_by_size = false;
-  bool is_full_of_live_data = false;  // only a leader that compacts by size knows
-  std::string history_limit{};        // "quota", "memory" or "disk"; empty: none, or not known
-  std::int64_t gap_bytes = 0;         // the part of size_in_use that a repack would free
-  std::string repack_obstacle{};
-  std::map<std::string, std::int64_t> kept_backends{};  // the bytes of each, by its path
-  std::vector<std::string> ignored_protection{};        // the names of the settings
-  std::int64_t uptime_seconds = 0;
-  std::int64_t clients_shed = 0;       // lately
-  std::uint64_t audit_lines_lost = 0;  // since its start; 0 again after half an hour without a loss
-  std::optional<Backup> backup{};      // etcd does not tell
+  std::vector<std::string> ignored_protection{};  // the names of the settings
+  std::int64_t clients_shed = 0;                  // lately
+  quoratepb::OverviewResponse overview{};         // its own; empty if it has sent none, as etcd
 
   [[nodiscard]] bool is_firsthand() const { return responds && !is_secondhand; }
+  // Of the newest backup in its --backup-dir.
+  [[nodiscard]] std::optional<std::int64_t> backup_age_seconds() const {
+    if (overview.backup().last_time() == 0) return std::nullopt;
+    return std::max<std::int64_t>(overview.time() - overview.backup().last_time(), 0);
+  }
   // A negative or a huge quota means none.
   void set_quota(std::int64_t bytes) { quota = bytes < 0 || bytes >= INT64_C(1) << 62 ? 0 : bytes; }
   // etcd holds the whole file against the quota, Quorate only the part in use.
   [[nodiscard]] std::int64_t charged() const {
     if (!is_quorate) return size;
+    const std::int64_t gap_bytes = overview.db_gap_bytes();
     return size_in_use - (is_repack_worthwhile(size_in_use, gap_bytes) ? gap_bytes : 0);
   }
 };

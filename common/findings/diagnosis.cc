@@ -8,7 +8,6 @@
 #include <fmt/ranges.h>
 
 #include "common/client/errors.h"
-#include "common/findings/backup_findings.h"
 #include "common/findings/member_advice.h"
 #include "common/findings/redundancy.h"
 #include "common/findings/setup_findings.h"
@@ -65,8 +64,6 @@ class Judge {
       check_space();
       add_space_findings(state_, diagnosis_.findings);
       add_setup_findings(state_, diagnosis_.findings);
-      add_backup_findings(state_, diagnosis_.findings);
-      for (const MemberState& member : state_.members) check_audit(member);
     }
     add_certificate_findings(state_, certificate_days, diagnosis_.findings);
     std::ranges::stable_sort(diagnosis_.findings, std::greater{}, &Finding::health);
@@ -105,7 +102,6 @@ class Judge {
   void check_view();
   void check_disks();
   void check_space();
-  void check_audit(const MemberState& member);
 
   const ClusterState& state_;
   Voters voters_;
@@ -489,15 +485,6 @@ void Judge::check_space() {
       fmt::format("{} uses {:.0f}% of its quota. At 100% the cluster refuses writes.",
                   shown(fullest->name), 100 * quota_share(*fullest)),
       *advice);
-}
-
-void Judge::check_audit(const MemberState& member) {
-  if (member.audit_lines_lost == 0) return;
-  add(Health::warning, "audit",
-      fmt::format("The audit log of {} has lost {} {}.", shown(member.name),
-                  member.audit_lines_lost, member.audit_lines_lost == 1 ? "line" : "lines"),
-      "Check that the output of its --audit-log has space and keeps up. This warning clears half "
-      "an hour after the last lost line.");
 }
 
 }  // namespace

@@ -8,8 +8,6 @@
 
 #include "common/findings/redundancy.h"
 #include "common/small_quota.h"
-#include "common/text/dialed_url.h"
-#include "common/text/shell_word.h"
 #include "common/text/shown.h"
 
 namespace quorate::findings {
@@ -42,20 +40,6 @@ std::string undialed_leader_advice(const MemberState& leader, const MemberState&
       " Either nobody can dial {0}, or {1} can dial nobody, as with broken DNS. Lease renewals at "
       "{1} fail while {0} leads, so run `quoratectl move-leader {2:x}`.",
       shown(leader.name), shown(follower.name), follower.id);
-}
-
-std::optional<Finding> peer_port_finding(const MemberState& member) {
-  std::vector<std::string> dialed = member.peer_urls;
-  for (std::string& text : dialed) {
-    const auto url = Url::parse(text);
-    if (url && dialed_url(*url) != *url) text = dialed_url(*url).text();
-  }
-  if (dialed == member.peer_urls) return std::nullopt;
-  return Finding{Health::healthy, "peer-port",
-                 fmt::format("The peer port of {} is above 65535, so etcd cannot dial it.",
-                             shown(member.name)),
-                 fmt::format("Run `quoratectl member update {:x} --peer-urls={}`.", member.id,
-                             shell_word(fmt::format("{}", fmt::join(dialed, ","))))};
 }
 
 }  // namespace quorate::findings

@@ -1,11 +1,9 @@
 // What `status` advises about one member's place in the cluster. Pure.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "common/findings/cluster_state.h"
-#include "common/findings/diagnosis.h"
 
 namespace quorate::findings {
 
@@ -16,8 +14,5 @@ namespace quorate::findings {
 // because no third voter tells whose fault that is (server/membership/leader_links.h).
 [[nodiscard]] std::string undialed_leader_advice(const MemberState& leader,
                                                  const MemberState& follower);
-
-// Nothing unless a peer port of the member is above 65535.
-[[nodiscard]] std::optional<Finding> peer_port_finding(const MemberState& member);
 
 }  // namespace quorate::findings

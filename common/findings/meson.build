@@ -1,7 +1,6 @@
 # The rules of `quoratectl status`, which the server also evaluates for its console. Pure.
 findings_lib = static_library(
   'findings',
-  'backup_findings.cc',
   'diagnosis.cc',
   'member_advice.cc',
   'overview_facts.cc',

@@ -4,7 +4,6 @@
 
 #include "common/health.h"
 #include "common/text/hex.h"
-#include "proto/inspect.pb.h"
 
 namespace quorate::findings {
 namespace {
@@ -37,42 +36,11 @@ void take_overview(const quoratepb::OverviewResponse& overview, MemberState& mem
   member.size = overview.db_size();
   member.size_in_use = overview.db_size_in_use();
   member.set_quota(overview.quota());
-  member.compacts_by_size = overview.compacts_by_size();
-  member.is_full_of_live_data = overview.full_of_live_data();
-  member.history_limit = overview.history_limit();
-  member.gap_bytes = overview.db_gap_bytes();
-  member.repack_obstacle = overview.repack_obstacle();
-  for (const auto& kept : overview.kept_backends())
-    member.kept_backends[kept.path()] = kept.bytes();
-  member.uptime_seconds = overview.uptime_seconds();
-  member.lacks_join_ca = overview.lacks_join_ca();
-  member.audit_lines_lost = overview.audit_lines_lost();
+  member.overview = overview;
   if (!overview.certificates().empty()) member.certificates.clear();
   for (const quoratepb::CertificateView& view : overview.certificates()) {
     member.certificates.push_back({view.purpose(), view.subject(), view.not_after()});
   }
-  const quoratepb::BackupView& view = overview.backup();
-  Backup backup;
-  backup.interval_seconds = view.interval_seconds();
-  if (view.last_time() != 0) {
-    backup.age_seconds = std::max<std::int64_t>(overview.time() - view.last_time(), 0);
-  }
-  backup.revision = view.last_revision();
-  backup.bytes = view.last_bytes();
-  backup.error = view.last_error();
-  if (view.continuous()) backup.archived_revision = view.archived_revision();
-  if (view.has_bucket()) {
-    const quoratepb::BucketView& bucket = view.bucket();
-    backup.bucket = {bucket.url(),
-                     bucket.interval_seconds(),
-                     bucket.continuous(),
-                     bucket.encrypted(),
-                     bucket.restorable() ? std::optional{bucket.age_seconds()} : std::nullopt,
-                     bucket.revision(),
-                     bucket.error(),
-                     bucket.encryption_dropped()};
-  }
-  member.backup = backup;
 }
 
 void take_peer_view(const quoratepb::MemberView& view, MemberState& member) {

@@ -6,11 +6,6 @@
 
 #include "common/findings/cluster_state.h"
 
-namespace quoratepb {
-class MemberView;
-class OverviewResponse;
-}  // namespace quoratepb
-
 namespace quorate::findings {
 
 // What the member that has sent the Overview says of itself.

@@ -1,4 +1,5 @@
-// The part of the diagnosis about the members' releases, settings and certificates. Pure.
+// The part of the diagnosis about the members' setup: releases, settings, backups, audit logs and
+// certificates. Pure.
 #pragma once
 
 #include <cstdint>

@@ -28,14 +28,14 @@ std::string compaction_advice(const ClusterState& state) {
 // learner leaves the compactions to the voters.
 bool compacts_by_size(const ClusterState& state) {
   return std::ranges::all_of(state.members, [](const MemberState& member) {
-    return member.compacts_by_size || !member.is_firsthand() ||
+    return member.overview.compacts_by_size() || !member.is_firsthand() ||
            (member.is_learner && member.is_quorate);
   });
 }
 
 bool is_full_of_live_data(const ClusterState& state) {
-  return compacts_by_size(state) &&
-         std::ranges::any_of(state.members, &MemberState::is_full_of_live_data);
+  const auto is_full = [](const MemberState& each) { return each.overview.full_of_live_data(); };
+  return compacts_by_size(state) && std::ranges::any_of(state.members, is_full);
 }
 
 const char* size_mode_advice(const ClusterState& state) {
@@ -59,16 +59,16 @@ Finding repack_finding(const MemberState& member) {
   const bool needs_space = member.is_disk_full || is_near_quota;
   return {needs_space ? Health::warning : Health::healthy, "repack",
           fmt::format("{} cannot repack its backend: {}.", shown(member.name),
-                      shown(member.repack_obstacle)),
+                      shown(member.overview.repack_obstacle())),
           fmt::format("A repack would free {}. The member keeps trying; `quoratectl defrag` tries "
                       "at once.",
-                      bytes_text(member.gap_bytes))};
+                      bytes_text(member.overview.db_gap_bytes()))};
 }
 
 Finding history_finding(const MemberState& member) {
   return {Health::healthy, "history",
           fmt::format("The {} of {} limits the history, not the quota.",
-                      shown(member.history_limit), shown(member.name)),
+                      shown(member.overview.history_limit()), shown(member.name)),
           "Compaction by size keeps as much history as fits."};
 }
 
@@ -123,7 +123,8 @@ bool has_space_again(const MemberState& fullest) {
   if (fullest.quota <= 0) return false;
   const std::int64_t free = fullest.quota - fullest.charged();
   return quota_share(fullest) < kQuotaShareMax ||
-         (fullest.compacts_by_size && free > std::max(fullest.quota / 20, kRequestBytesMax));
+         (fullest.overview.compacts_by_size() &&
+          free > std::max(fullest.quota / 20, kRequestBytesMax));
 }
 
 std::string full_store_advice(const ClusterState& state) {
@@ -159,9 +160,9 @@ std::optional<std::string> nearly_full_advice(const ClusterState& state,
 
 std::string full_disk_advice(const MemberState& member) {
   std::string advice;
-  for (const auto& [path, bytes] : member.kept_backends) {
+  for (const auto& kept : member.overview.kept_backends()) {
     advice += fmt::format("If you do not need the former backend {}, delete it to free {}. ",
-                          shown(path), bytes_text(bytes));
+                          shown(kept.path()), bytes_text(kept.bytes()));
   }
   return advice +
          "Enlarge the disk, or delete other files there. The server then resumes automatically. "
@@ -173,14 +174,15 @@ void add_space_findings(const ClusterState& state, std::vector<Finding>& finding
   const bool is_compacted = state.compact_revision > 0;  // no limit has cost any history before
   for (const MemberState& member : state.members) {
     add_learner_quota(state, member, findings);
-    if (!member.repack_obstacle.empty()) findings.push_back(repack_finding(member));
-    if (is_compacted && !member.history_limit.empty() && member.history_limit != "quota") {
+    if (!member.overview.repack_obstacle().empty()) findings.push_back(repack_finding(member));
+    if (is_compacted && !member.overview.history_limit().empty() &&
+        member.overview.history_limit() != "quota") {
       findings.push_back(history_finding(member));
     }
-    for (const auto& [path, bytes] : member.kept_backends) {
+    for (const auto& kept : member.overview.kept_backends()) {
       findings.push_back({Health::healthy, "kept-backend",
                           fmt::format("{} keeps a former backend of {} at {}.", shown(member.name),
-                                      bytes_text(bytes), shown(path)),
+                                      bytes_text(kept.bytes()), shown(kept.path())),
                           "The member does not use that file. Delete it to free the space, or "
                           "restore it with `quoratectl snapshot restore --skip-hash-check`."});
     }

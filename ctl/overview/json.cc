@@ -6,7 +6,7 @@
 namespace quorate::ctl::overview {
 namespace {
 
-using findings::Backup, findings::Bucket, findings::ClusterState, findings::MemberState;
+using findings::ClusterState, findings::MemberState;
 using findings::Diagnosis, findings::Finding;
 
 json::Object ascii_object() {
@@ -18,25 +18,26 @@ std::optional<T> null_unless(bool is_known, T value) {
   return is_known ? std::optional{std::move(value)} : std::nullopt;
 }
 
-json::Object bucket_json(const Bucket& bucket) {
+json::Object bucket_json(const quoratepb::BucketView& bucket) {
   return ascii_object()
-      .add("url", bucket.url)
-      .add("continuous", bucket.is_continuous)
-      .add("encrypted", bucket.is_encrypted)
-      .add("age_seconds", bucket.age_seconds)
-      .add("revision", bucket.revision)
-      .add("error", bucket.error);
+      .add("url", bucket.url())
+      .add("continuous", bucket.continuous())
+      .add("encrypted", bucket.encrypted())
+      .add("age_seconds", null_unless(bucket.restorable(), bucket.age_seconds()))
+      .add("revision", bucket.revision())
+      .add("error", bucket.error());
 }
 
-json::Object backup_json(const Backup& backup) {
+json::Object backup_json(const MemberState& member) {
+  const quoratepb::BackupView& backup = member.overview.backup();
   return ascii_object()
-      .add("interval_seconds", backup.interval_seconds)
-      .add("age_seconds", backup.age_seconds)
-      .add("revision", backup.revision)
-      .add("bytes", backup.bytes)
-      .add("error", backup.error)
-      .add("archived_revision", backup.archived_revision)
-      .add("bucket", backup.bucket ? std::optional{bucket_json(*backup.bucket)} : std::nullopt);
+      .add("interval_seconds", backup.interval_seconds())
+      .add("age_seconds", member.backup_age_seconds())
+      .add("revision", backup.last_revision())
+      .add("bytes", backup.last_bytes())
+      .add("error", backup.last_error())
+      .add("archived_revision", null_unless(backup.continuous(), backup.archived_revision()))
+      .add("bucket", null_unless(backup.has_bucket(), bucket_json(backup.bucket())));
 }
 
 // The id is a text, because many readers of JSON round numbers of 64 bits.
@@ -63,9 +64,9 @@ json::Object member_json(const MemberState& member) {
       .add("size_bytes", member.size)
       .add("size_in_use_bytes", member.size_in_use)
       .add("quota_bytes", null_unless(member.quota > 0, member.quota))
-      .add("history_limit", null_unless(!member.history_limit.empty(), member.history_limit));
-  return member.backup ? out.add("backup", backup_json(*member.backup))
-                       : out.add("backup", nullptr);
+      .add("history_limit",
+           null_unless(!member.overview.history_limit().empty(), member.overview.history_limit()));
+  return out.add("backup", null_unless(member.overview.has_header(), backup_json(member)));
 }
 
 json::Object finding_json(const Finding& finding) {

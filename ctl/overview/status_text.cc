@@ -11,7 +11,7 @@
 namespace quorate::ctl::overview {
 namespace {
 
-using findings::Backup, findings::Bucket, findings::ClusterState, findings::MemberState;
+using findings::ClusterState, findings::MemberState;
 using findings::Diagnosis, findings::Finding, findings::Health;
 
 constexpr std::size_t kLabelColumns = 14;
@@ -94,8 +94,8 @@ std::string history_fact(const ClusterState& state) {
 std::string history_limit_fact(const ClusterState& state) {
   std::string limit;
   for (const MemberState& member : state.members) {
-    if (member.history_limit.empty()) continue;
-    if (limit.empty() || limit == "quota") limit = member.history_limit;
+    if (member.overview.history_limit().empty()) continue;
+    if (limit.empty() || limit == "quota") limit = member.overview.history_limit();
   }
   return limit.empty() ? "" : fmt::format("by size; the {} limits the history", shown(limit));
 }
@@ -104,15 +104,15 @@ std::string history_limit_fact(const ClusterState& state) {
 // just started, or has no leader, knows little.
 std::string bucket_fact(const ClusterState& state) {
   constexpr std::int64_t kStartSeconds = 30;
-  const Bucket* chosen = nullptr;
+  const quoratepb::BucketView* chosen = nullptr;
   std::pair<bool, std::int64_t> shown_rank;
   bool is_encrypted = true;  // by all members
   for (const MemberState& member : state.members) {
-    if (!member.backup || !member.backup->bucket) continue;
-    const Bucket& bucket = *member.backup->bucket;
-    is_encrypted = is_encrypted && bucket.is_encrypted;
-    const bool is_informed = member.has_leader && member.uptime_seconds >= kStartSeconds;
-    const std::int64_t age = bucket.age_seconds.value_or(INT64_MAX);
+    if (!member.overview.backup().has_bucket()) continue;
+    const quoratepb::BucketView& bucket = member.overview.backup().bucket();
+    is_encrypted = is_encrypted && bucket.encrypted();
+    const bool is_informed = member.has_leader && member.overview.uptime_seconds() >= kStartSeconds;
+    const std::int64_t age = bucket.restorable() ? bucket.age_seconds() : INT64_MAX;
     const std::pair rank{is_informed, is_informed ? age : -age};
     if (chosen == nullptr || rank > shown_rank) {
       chosen = &bucket;
@@ -120,9 +120,9 @@ std::string bucket_fact(const ClusterState& state) {
     }
   }
   if (chosen == nullptr) return {};
-  if (!chosen->age_seconds) return "no known backup in " + shown(chosen->url);
-  return fmt::format("{} old, revision {}, {}in {}", span_text(*chosen->age_seconds),
-                     chosen->revision, is_encrypted ? "encrypted " : "", shown(chosen->url));
+  if (!chosen->restorable()) return "no known backup in " + shown(chosen->url());
+  return fmt::format("{} old, revision {}, {}in {}", span_text(chosen->age_seconds()),
+                     chosen->revision(), is_encrypted ? "encrypted " : "", shown(chosen->url()));
 }
 
 std::string backup_fact(const ClusterState& state) {
@@ -132,27 +132,28 @@ std::string backup_fact(const ClusterState& state) {
   bool has_etcd = false;
   for (const MemberState& member : state.members) {
     has_etcd = has_etcd || (member.responds && !member.is_quorate);
-    if (!member.backup) continue;
+    if (!member.overview.has_header()) continue;
     is_told = true;
-    is_planned = is_planned || member.backup->interval_seconds > 0;
-    if (!member.backup->age_seconds) continue;
-    if (newest == nullptr || member.backup->age_seconds < newest->backup->age_seconds) {
+    is_planned = is_planned || member.overview.backup().interval_seconds() > 0;
+    if (!member.backup_age_seconds()) continue;
+    if (newest == nullptr || member.backup_age_seconds() < newest->backup_age_seconds()) {
       newest = &member;
     }
   }
   if (!is_told) return has_etcd ? "unknown: etcd keeps no record of backups" : "";
   if (newest == nullptr && !is_planned && !bucket_fact(state).empty()) return {};
   if (newest == nullptr) return is_planned ? "none yet" : "none by the server (see --backup-dir)";
-  const Backup& backup = *newest->backup;
-  return fmt::format("{} ago on {}: {}", span_text(*backup.age_seconds),
-                     cut(shown(newest->name), kNameColumnsMax), bytes_text(backup.bytes)) +
-         (backup.revision > 0 ? fmt::format(", revision {}", backup.revision) : "");
+  const quoratepb::BackupView& backup = newest->overview.backup();
+  return fmt::format("{} ago on {}: {}", span_text(*newest->backup_age_seconds()),
+                     cut(shown(newest->name), kNameColumnsMax), bytes_text(backup.last_bytes())) +
+         (backup.last_revision() > 0 ? fmt::format(", revision {}", backup.last_revision()) : "");
 }
 
 std::string archive_fact(const ClusterState& state) {
   std::optional<std::int64_t> newest;
   for (const MemberState& member : state.members) {
-    if (member.backup) newest = std::max(newest, member.backup->archived_revision);
+    const quoratepb::BackupView& backup = member.overview.backup();
+    if (backup.continuous()) newest = std::max(newest.value_or(0), backup.archived_revision());
   }
   return newest ? fmt::format("up to revision {}", *newest) : "";
 }

@@ -78,7 +78,6 @@ common_lib = static_library(
   'sys/resources.cc',
   'sys/thread_call.cc',
   'health.cc',
-  'text/figures.cc',
   'text/shown.cc',
   include_directories : root_inc,
   dependencies : [

@@ -14,7 +14,6 @@
 #include "common/findings/space_advice.h"
 #include "common/lag.h"
 #include "common/slow_fsync.h"
-#include "common/text/figures.h"
 #include "common/text/shown.h"
 
 namespace quorate::findings {

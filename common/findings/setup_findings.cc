@@ -8,7 +8,6 @@
 #include <fmt/ranges.h>
 
 #include "common/text/dialed_url.h"
-#include "common/text/figures.h"
 #include "common/text/shell_word.h"
 #include "common/text/shown.h"
 #include "common/text/version_number.h"

@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "common/text/figures.h"
 #include "common/text/shown.h"
 
 namespace quorate::findings {

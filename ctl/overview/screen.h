@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "common/text/figures.h"
 #include "common/text/shown.h"
 
 namespace quorate::ctl::overview {

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/text/figures.h"
+#include "common/text/shown.h"
 
 namespace quorate::ctl {
 

@@ -13,7 +13,7 @@ from support.waiting import Wrong
 QUOTA = 2_000_000
 
 
-class Verdict(ConsoleCase):
+class Health(ConsoleCase):
     names = ("alpha",)
 
     def test_a_response_without_findings_is_not_healthy(self):

@@ -62,9 +62,11 @@ class PrivateCa(JoinCase, ClusterCase):
         a.flags = [flag for flag in a.flags if not flag.startswith("--initial-cluster=")]
         join, proxy = f"--join={a.url}", f"--join=https://localhost:{a.port}"
         other_ca = make_ca(self.directory, "other", days=100)
+        cert, key = issue(self.directory, "client", "other")
+        of_clients = [f"--trusted-ca-file={other_ca}", f"--join-cert={cert}", f"--join-key={key}"]
         for is_warned, a.environment, flags in (
                 (True, {}, [join]),
-                (True, {}, [join, f"--trusted-ca-file={other_ca}"]),
+                (True, {}, [join, *of_clients]),
                 (False, {}, []),
                 (False, {}, [proxy]),
                 (False, {}, [join, f"--join-cacert={self.ca}"]),
@@ -73,8 +75,10 @@ class PrivateCa(JoinCase, ClusterCase):
             with self.subTest(flags=flags, variables=a.environment):
                 open(a.log_file, "wb").close()
                 a.spawn(*flags)
-                a.await_line("ready to serve")
-                a.stop()
+                try:
+                    a.await_line("ready to serve")
+                finally:
+                    a.kill()
                 self.assertEqual(WARNING in a.log(), is_warned)
 
     def test_only_root_sees_the_remark(self):

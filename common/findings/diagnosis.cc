@@ -253,19 +253,18 @@ void Judge::check_alarms() {
   const MemberState* fullest = fullest_of(state_);
   const bool has_space = fullest != nullptr && has_space_again(*fullest);
   const auto cause = small_quota_alarm(state_);
-  std::vector<std::string> unseen;  // have raised NOSPACE, and the viewer does not know their sizes
+  std::vector<std::string> raisers;
   for (const MemberState& member : state_.members) {
-    if (is_own_view() && member.has_raised_nospace && &member != fullest) {
-      unseen.push_back(shown(member.name));
-    }
+    if (member.has_raised_nospace) raisers.push_back(shown(member.name));
   }
   for (const std::string& alarm : state_.alarms) {
     if (alarm == "NOSPACE" && cause) {
       fail(headline, "alarm", cause->problem, cause->advice);
-    } else if (alarm == "NOSPACE" && has_space && !unseen.empty()) {
+    } else if (alarm == "NOSPACE" && has_space && is_own_view() && !raisers.empty()) {
+      // The viewer knows only its own size and quota.
       fail(headline, "alarm",
            fmt::format("Alarm NOSPACE on {} is active, although {} is below its quota.",
-                       listed(unseen), shown(state_.viewer)),
+                       listed(raisers), shown(state_.viewer)),
            "Run `quoratectl alarm disarm`. If the alarm returns, `quoratectl status` compares the "
            "members' quotas.");
     } else if (alarm == "NOSPACE" && has_space) {

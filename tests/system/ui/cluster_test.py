@@ -142,8 +142,8 @@ class Names(ConsoleCase):
         shown = r"a\x1b\xc2\x9b\xe2\x80\xaeé"
         self.open("cluster")
         self.tab.sees_exactly(".members bdi", [shown])
-        os.rename(self.member.directory, f"{self.member.directory}.moved")
-        self.tab.sees(".findings", r'The data directory of "a\x1b\u009b\u202eé" was moved')
+        self.ask("maintenance/alarm", action="ACTIVATE", memberID=self.member.id(), alarm="NOSPACE")
+        self.tab.sees(".findings", r'Alarm NOSPACE on "a\x1b\u009b\u202eé"')
         self.assertNotRegex(self.tab.run("document.title + document.body.textContent"),
                             "[\x1b\x9b\u202e]")
 

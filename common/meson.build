@@ -28,6 +28,7 @@ common_lib = static_library(
   'fs/disk_space.cc',
   'ensure.cc',
   'error.cc',
+  'etcd_error.cc',
   'text/go_text.cc',
   'text/hex.cc',
   'json/base64.cc',

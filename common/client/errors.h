@@ -1,59 +1,25 @@
-// The errors of a server that clients act on. etcd's API tells them apart only by their text, and
-// their codes depend on the server's version, so this file is the one place that knows the texts.
+// How clients recognize the errors of a server, which they can tell apart only by their text.
 #pragma once
 
 #include <string>
 #include <string_view>
 
-#include "common/error.h"
+#include "common/etcd_error.h"
 
 namespace quorate::client {
 
-struct ServerError {
-  static constexpr std::string_view kPrefix = "etcdserver: ";
-  std::string_view words;  // without the prefix
+using namespace etcd_error;
 
-  [[nodiscard]] std::string text() const { return std::string{kPrefix}.append(words); }
-};
-
-inline constexpr ServerError kAuthFailed{"authentication failed"};  // a reason follows
-inline constexpr ServerError kAuthNotEnabled{"authentication is not enabled"};
-inline constexpr ServerError kCompacted{"mvcc: required revision has been compacted"};
-inline constexpr ServerError kCorrupt{"data is damaged"};  // only Quorate, among a status's errors
-inline constexpr ServerError kDiskFailsReads{"disk fails reads"};           // likewise
-inline constexpr ServerError kReadsWaitForMemory{"reads wait for memory"};  // likewise
-inline constexpr ServerError kFutureRevision{"mvcc: required revision is a future revision"};
-inline constexpr ServerError kInvalidToken{"invalid auth token"};
-inline constexpr ServerError kLeaseNotFound{"requested lease not found"};
-inline constexpr ServerError kNoLeader{"no leader"};
-inline constexpr ServerError kNoMemberYet{
-    "this machine is no member yet"};                            // only Quorate, by HTTP
-inline constexpr ServerError kNotCaughtUp{"has not caught up"};  // only Quorate, in prose
-inline constexpr ServerError kNotForLearner{"rpc not supported for learner"};
-inline constexpr ServerError kOldAuthRevision{"revision of auth store is old"};
-inline constexpr ServerError kPermissionDenied{"permission denied"};
-inline constexpr ServerError kRequestTooLarge{"request is too large"};
-inline constexpr ServerError kRoleExists{"role name already exists"};
-inline constexpr ServerError kRootLacksRole{"root user does not have root role"};
-inline constexpr ServerError kTimedOut{"request timed out"};  // a reason may follow
-inline constexpr ServerError kTooManyLearners{"too many learner members in cluster"};
-inline constexpr ServerError kTooManyOperations{"too many operations in txn request"};
-inline constexpr ServerError kUnhealthy{"unhealthy cluster"};
-inline constexpr ServerError kUserEmpty{"user name is empty"};
-inline constexpr ServerError kUserNotFound{"user name not found"};
+// Parts of longer texts. Only Quorate sends those after the first.
+inline constexpr ServerError kAuthFailed{{}, "authentication failed"};  // a reason follows
+inline constexpr ServerError kCorrupt{{}, "data is damaged"};           // among a status's errors
+inline constexpr ServerError kDiskFailsReads{{}, "disk fails reads"};   // likewise
+inline constexpr ServerError kReadsWaitForMemory{{}, "reads wait for memory"};   // likewise
+inline constexpr ServerError kNoMemberYet{{}, "this machine is no member yet"};  // by HTTP
+inline constexpr ServerError kNotCaughtUp{{}, "has not caught up"};
 
 [[nodiscard]] inline bool contains(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
-}
-
-// True if the error is exactly this one, as a server has sent it.
-[[nodiscard]] inline bool is(const Error& error, ServerError known) {
-  return error.message == known.text();
-}
-
-// Also finds the error within a longer text, and behind another prefix, such as "auth: ".
-[[nodiscard]] inline bool mentions(std::string_view text, ServerError known) {
-  return contains(text, known.words);
 }
 
 // True if the client or the server has refused a request or a response because of its size.

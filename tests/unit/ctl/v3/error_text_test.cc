@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "common/etcd_error.h"
 #include "ctl/v3/client/key_range.h"
 
 using namespace quorate;
@@ -34,10 +35,10 @@ TEST_CASE("every known error is found") {
        {"etcdserver: Peer URLs already exists", "etcdserver: key not found",
         "etcdserver: wrong downgrade target version format", "etcdserver: no leader",
         "etcdserver: request timed out, possibly due to connection lost"}) {
-    CHECK(is_known_server_error(message));
+    CHECK(quorate::etcd_error::is_defined(message));
   }
-  CHECK(!is_known_server_error("key not found"));
-  CHECK(!is_known_server_error(""));
+  CHECK(!quorate::etcd_error::is_defined("key not found"));
+  CHECK(!quorate::etcd_error::is_defined(""));
 }
 
 TEST_CASE("an error that a server passes on is shown as it stands") {

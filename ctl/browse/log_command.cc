@@ -195,7 +195,8 @@ class LogCommand final : public BrowseCommand {
   // A watch that is refused has no code, only a text.
   [[nodiscard]] static Error with_advice(const Error& error) {
     if (!client::mentions(error.message, client::kPermissionDenied)) return error;
-    return {error.code, "etcdserver: permission denied. Name a prefix whose keys you may all read"};
+    return {error.code,
+            client::kPermissionDenied.text() + ". Name a prefix whose keys you may all read"};
   }
 
   const FlagSet& own_flags_ = flags();

@@ -5,6 +5,7 @@
 
 #include "common/boltfile/file.h"
 #include "common/crc32c.h"
+#include "common/etcd_error.h"
 #include "common/result.h"
 #include "ctl/offline/commands.h"
 #include "ctl/offline/snapshot_rows.h"
@@ -89,13 +90,13 @@ Result<KeysHash> hash_keys(const boltfile::File& file, std::int64_t revision) {
   const auto compacted = compacted_revision(file);
   if (!compacted) return compacted.error();
   if (revision > 0 && revision < *compacted) {
-    return Error{Code::out_of_range, "mvcc: required revision has been compacted"};
+    return Error{Code::out_of_range, std::string{etcd_error::kCompacted.words}};
   }
   const auto last = last_revision(file);
   if (!last) return last.error();
   const std::int64_t newest = std::max(*last, *compacted);
   if (revision > newest) {
-    return Error{Code::out_of_range, "mvcc: required revision is a future revision"};
+    return Error{Code::out_of_range, std::string{etcd_error::kFutureRevision.words}};
   }
   Current at_end;
   Current at_compaction;

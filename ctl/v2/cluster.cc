@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "common/client/login_rule.h"
+#include "common/etcd_error.h"
 #include "common/http/client.h"
 #include "common/text/shell_word.h"
 #include "common/text/url.h"
@@ -19,7 +20,7 @@ constexpr const char* kTimeIsUp = "context deadline exceeded";
 
 // etcd's client takes every status 5xx for a missing leader.
 CallError server_error(const std::string& endpoint, const Response& response) {
-  const bool is_busy = response.body.find("too many requests") != std::string::npos;
+  const bool is_busy = response.body.find(etcd_error::kTooManyRequests.words) != std::string::npos;
   return {fmt::format("client: etcd member {} has {}", endpoint,
                       is_busy ? "too many requests" : "no leader"),
           {},

@@ -18,7 +18,7 @@ constexpr auto kNextSteps = std::to_array<NextStep>({
     {"not supported as output format", "Omit -w, or try -w json."},
     {"invalid permission type", "The types are read, write and readwrite."},
     {"executable file not found", "A command line for a shell needs: -- sh -c 'LINE'"},
-    {"root user does not exist", "Create it first, with `user add root`."},
+    {client::kRootUserMissing.words, "Create it first, with `user add root`."},
     {"probably not valid etcd cluster endpoint",
      "The endpoint may be a peer port, or the server may have v2 disabled (--enable-v2)."},
 });

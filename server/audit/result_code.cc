@@ -16,19 +16,19 @@ bool is_among(const Error& error, const std::array<Error, size>& errors) {
 }
 
 bool is_refusal(const Error& error) {
-  static const std::array refusals{auth::permission_denied(), auth::invalid_token(),
-                                   auth::user_empty(),        auth::wrong_password(),
-                                   auth::no_password_user(),  auth::old_revision()};
+  static const std::array refusals{etcd_error::kPermissionDenied(), etcd_error::kInvalidToken(),
+                                   etcd_error::kUserEmpty(),        etcd_error::kWrongPassword(),
+                                   auth::no_password_user(),        etcd_error::kOldAuthRevision()};
   return error.code == Code::permission_denied || is_among(error, refusals);
 }
 
 bool is_ambiguous(const Error& error) {
-  static const std::array ambiguous{replica::timed_out(),      replica::leader_failed(),
-                                    replica::withdrawn(),      replica::stopped(),
+  static const std::array ambiguous{etcd_error::kTimedOut(),   etcd_error::kLeaderFailed(),
+                                    replica::withdrawn(),      etcd_error::kStopped(),
                                     replica::state_replaced(), replica::transfer_timed_out()};
   if (error.code == Code::cancelled || error.code == Code::deadline_exceeded) return true;
   // A request that was forwarded to the leader has the text of the broken connection.
-  const bool is_foreign = !error.message.starts_with("etcdserver: ");
+  const bool is_foreign = !error.message.starts_with(etcd_error::kServerPrefix);
   return (error.code == Code::unavailable && is_foreign) || is_among(error, ambiguous);
 }
 

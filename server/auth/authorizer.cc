@@ -58,12 +58,12 @@ class Authorizer::Rights {
   Rights(const Store& store, const Identity& who) {
     if (!store.is_enabled()) return;
     if (who.is_nobody()) {
-      refusal_ = user_empty();
+      refusal_ = etcd_error::kUserEmpty();
     } else if (who.revision < store.revision()) {
-      refusal_ = old_revision();
+      refusal_ = etcd_error::kOldAuthRevision();
     } else {
       permissions_ = store.permissions_of(who.username);
-      if (permissions_ == nullptr) refusal_ = permission_denied();
+      if (permissions_ == nullptr) refusal_ = etcd_error::kPermissionDenied();
     }
   }
 
@@ -71,7 +71,7 @@ class Authorizer::Rights {
                              std::string_view range_end = {}) const {
     if (refusal_) return *refusal_;
     if (permissions_ == nullptr) return {};  // authentication is off
-    if (!permissions_->allows(access, key, range_end)) return permission_denied();
+    if (!permissions_->allows(access, key, range_end)) return etcd_error::kPermissionDenied();
     return {};
   }
 
@@ -116,7 +116,7 @@ Status Authorizer::may(const Identity& who, Action action) const {
 
 // As in etcd, any user that a token or certificate names passes, even one unknown to the store.
 Status Authorizer::check_user(const Identity& who) const {
-  if (store_.is_enabled() && who.is_nobody()) return user_empty();
+  if (store_.is_enabled() && who.is_nobody()) return etcd_error::kUserEmpty();
   return {};
 }
 
@@ -124,10 +124,10 @@ Status Authorizer::check_user(const Identity& who) const {
 // applies such entries. A revoked login is refused before the proposal: see Store::is_revoked().
 Status Authorizer::check_root(const Identity& who) const {
   if (!store_.is_enabled()) return {};
-  if (who.username.empty()) return user_empty();
+  if (who.username.empty()) return etcd_error::kUserEmpty();
   const User* user = store_.find_user(who.username);
-  if (user == nullptr) return user_not_found();
-  if (!user->has_role(kRoot)) return permission_denied();
+  if (user == nullptr) return etcd_error::kUserNotFound();
+  if (!user->has_role(kRoot)) return etcd_error::kPermissionDenied();
   return {};
 }
 
@@ -168,7 +168,7 @@ Status Authorizer::delete_range(const Identity& who,
 Status Authorizer::txn(const Identity& who, const etcdserverpb::TxnRequest& request) const {
   // The auth revision is checked even for a transaction without keys.
   const bool is_old = !who.is_nobody() && who.revision < store_.revision();
-  if (store_.is_enabled() && is_old) return old_revision();
+  if (store_.is_enabled() && is_old) return etcd_error::kOldAuthRevision();
   return check_txn(who, Rights{store_, who}, request);
 }
 

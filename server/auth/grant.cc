@@ -21,11 +21,11 @@ bool allows_more(GrantedType type, GrantedType than) {
 }  // namespace
 
 Status check_grant(const etcdserverpb::AuthRoleGrantPermissionRequest& request) {
-  if (!request.has_perm()) return permission_not_given();
+  if (!request.has_perm()) return etcd_error::kPermissionNotGiven();
   const std::string& key = request.perm().key();
   const std::string& end = request.perm().range_end();
   const bool has_any_end = end.empty() || end == std::string_view{"\0", 1};
-  if (key.empty() || (!has_any_end && end <= key)) return invalid_management();
+  if (key.empty() || (!has_any_end && end <= key)) return etcd_error::kInvalidAuthManagement();
   return {};
 }
 

@@ -19,7 +19,7 @@ Result<Identity> identify(const Credentials& credentials, const Store& store,
   if (!store.is_enabled()) return Identity{};
   if (!credentials.token.empty()) {
     auto named = tokens.check(bare_token(credentials.token), store.revision());
-    if (!named) return invalid_token();
+    if (!named) return etcd_error::kInvalidToken();
     return *std::move(named);
   }
   // Over the gateway the certificate may be a proxy's (CVE-2018-16886).

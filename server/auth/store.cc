@@ -101,8 +101,8 @@ Status Store::apply(const etcdserverpb::AuthEnableRequest&) {
   thread_checker_.check();
   if (is_enabled_) return {};
   const User* root = find_user(kRoot);
-  if (root == nullptr) return root_user_missing();
-  if (!root->has_role(kRoot)) return root_role_missing();
+  if (root == nullptr) return etcd_error::kRootUserMissing();
+  if (!root->has_role(kRoot)) return etcd_error::kRootLacksRole();
   is_enabled_ = true;
   save_enabled();
   return {};
@@ -128,18 +128,18 @@ etcdserverpb::AuthStatusResponse Store::respond(const etcdserverpb::AuthStatusRe
 
 Result<std::string> Store::password_hash_of(std::string_view username) const {
   thread_checker_.check();
-  if (!is_enabled_) return not_enabled();
+  if (!is_enabled_) return etcd_error::kAuthNotEnabled();
   const User* user = find_user(username);
-  if (user == nullptr) return wrong_password();
+  if (user == nullptr) return etcd_error::kWrongPassword();
   if (user->has_no_password) return no_password_user();
   return user->password_hash;
 }
 
 Result<std::string> Store::authenticate(const TokenRequest& request, Waiting waiting) {
   thread_checker_.check();
-  if (!is_enabled_) return not_enabled();
+  if (!is_enabled_) return etcd_error::kAuthNotEnabled();
   const User* user = find_user(request.username);
-  if (user == nullptr || user->has_no_password) return wrong_password();
+  if (user == nullptr || user->has_no_password) return etcd_error::kWrongPassword();
   if (waiting == Waiting::nobody && !tokens_.is_kept()) return std::string{};
   return tokens_.assign(request);
 }

@@ -31,8 +31,8 @@ void grant(std::vector<Permission>& permissions, Permission granted) {
 
 Status Store::apply(const etcdserverpb::AuthRoleAddRequest& request) {
   thread_checker_.check();
-  if (request.name().empty()) return role_empty();
-  if (roles_.contains(request.name())) return role_exists();
+  if (request.name().empty()) return etcd_error::kRoleEmpty();
+  if (roles_.contains(request.name())) return etcd_error::kRoleExists();
   roles_.emplace(request.name(), Role{});
   save_role(request.name());
   bump_revision();
@@ -41,8 +41,8 @@ Status Store::apply(const etcdserverpb::AuthRoleAddRequest& request) {
 
 Status Store::apply(const etcdserverpb::AuthRoleDeleteRequest& request) {
   thread_checker_.check();
-  if (is_enabled_ && request.role() == kRoot) return invalid_management();
-  if (roles_.erase(request.role()) == 0) return role_not_found();
+  if (is_enabled_ && request.role() == kRoot) return etcd_error::kInvalidAuthManagement();
+  if (roles_.erase(request.role()) == 0) return etcd_error::kRoleNotFound();
   save_role(request.role());
   if (const auto holders = holders_.extract(request.role())) {
     for (const std::string& name : holders.mapped()) {
@@ -59,7 +59,7 @@ Status Store::apply(const etcdserverpb::AuthRoleGrantPermissionRequest& request)
   if (Status valid = check_grant(request); !valid) return valid;
   const auto& perm = request.perm();
   const auto found = roles_.find(request.name());
-  if (found == roles_.end()) return role_not_found();
+  if (found == roles_.end()) return etcd_error::kRoleNotFound();
   grant(found->second.permissions,
         {static_cast<PermissionType>(perm.permtype()), perm.key(), perm.range_end()});
   save_role(request.name());
@@ -70,11 +70,11 @@ Status Store::apply(const etcdserverpb::AuthRoleGrantPermissionRequest& request)
 Status Store::apply(const etcdserverpb::AuthRoleRevokePermissionRequest& request) {
   thread_checker_.check();
   const auto found = roles_.find(request.role());
-  if (found == roles_.end()) return role_not_found();
+  if (found == roles_.end()) return etcd_error::kRoleNotFound();
   auto& permissions = found->second.permissions;
   const auto revoked = std::ranges::remove(with_key(permissions, request.key()),
                                            request.range_end(), &Permission::range_end);
-  if (revoked.empty()) return permission_not_granted();
+  if (revoked.empty()) return etcd_error::kPermissionNotGranted();
   permissions.erase(revoked.begin(), revoked.end());
   save_role(request.role());
   bump_revision();
@@ -85,7 +85,7 @@ Result<etcdserverpb::AuthRoleGetResponse> Store::respond(
     const etcdserverpb::AuthRoleGetRequest& request) const {
   thread_checker_.check();
   const auto found = roles_.find(request.role());
-  if (found == roles_.end()) return role_not_found();
+  if (found == roles_.end()) return etcd_error::kRoleNotFound();
   etcdserverpb::AuthRoleGetResponse response;
   if (request.role() == kRoot) {
     // Role root may do everything, whatever was granted to it. etcd shows that since 3.6.

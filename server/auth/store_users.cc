@@ -20,8 +20,8 @@ Result<std::string> Store::hash_for(const std::string& password,
 
 Status Store::apply(const etcdserverpb::AuthUserAddRequest& request) {
   thread_checker_.check();
-  if (request.name().empty()) return user_empty();
-  if (users_.contains(request.name())) return user_exists();
+  if (request.name().empty()) return etcd_error::kUserEmpty();
+  if (users_.contains(request.name())) return etcd_error::kUserExists();
   User user;
   user.has_no_password = request.options().no_password();
   if (!user.has_no_password) {
@@ -38,9 +38,9 @@ Status Store::apply(const etcdserverpb::AuthUserAddRequest& request) {
 
 Status Store::apply(const etcdserverpb::AuthUserDeleteRequest& request) {
   thread_checker_.check();
-  if (is_enabled_ && request.name() == kRoot) return invalid_management();
+  if (is_enabled_ && request.name() == kRoot) return etcd_error::kInvalidAuthManagement();
   const auto removed = users_.extract(request.name());
-  if (removed.empty()) return user_not_found();
+  if (removed.empty()) return etcd_error::kUserNotFound();
   for (const std::string& role : removed.mapped().roles) remove_holder(role, request.name());
   save_user(request.name());
   bump_revision();
@@ -51,7 +51,7 @@ Status Store::apply(const etcdserverpb::AuthUserDeleteRequest& request) {
 Status Store::apply(const etcdserverpb::AuthUserChangePasswordRequest& request) {
   thread_checker_.check();
   const auto found = users_.find(request.name());
-  if (found == users_.end()) return user_not_found();
+  if (found == users_.end()) return etcd_error::kUserNotFound();
   User& user = found->second;
   bool is_same = false;  // another issuer may have signed the tokens of a user without a password
   if (!user.has_no_password) {
@@ -71,8 +71,9 @@ Status Store::apply(const etcdserverpb::AuthUserChangePasswordRequest& request) 
 Status Store::apply(const etcdserverpb::AuthUserGrantRoleRequest& request) {
   thread_checker_.check();
   const auto found = users_.find(request.user());
-  if (found == users_.end()) return user_not_found();
-  if (request.role() != kRoot && !roles_.contains(request.role())) return role_not_found();
+  if (found == users_.end()) return etcd_error::kUserNotFound();
+  if (request.role() != kRoot && !roles_.contains(request.role()))
+    return etcd_error::kRoleNotFound();
   auto& roles = found->second.roles;
   const auto place = std::lower_bound(roles.begin(), roles.end(), request.role());
   if (place != roles.end() && *place == request.role()) return {};
@@ -86,11 +87,11 @@ Status Store::apply(const etcdserverpb::AuthUserGrantRoleRequest& request) {
 Status Store::apply(const etcdserverpb::AuthUserRevokeRoleRequest& request) {
   thread_checker_.check();
   if (is_enabled_ && request.name() == kRoot && request.role() == kRoot) {
-    return invalid_management();
+    return etcd_error::kInvalidAuthManagement();
   }
   const auto found = users_.find(request.name());
-  if (found == users_.end()) return user_not_found();
-  if (!found->second.remove_role(request.role())) return role_not_granted();
+  if (found == users_.end()) return etcd_error::kUserNotFound();
+  if (!found->second.remove_role(request.role())) return etcd_error::kRoleNotGranted();
   remove_holder(request.role(), request.name());
   save_user(request.name());
   bump_revision();
@@ -101,7 +102,7 @@ Result<etcdserverpb::AuthUserGetResponse> Store::respond(
     const etcdserverpb::AuthUserGetRequest& request) const {
   thread_checker_.check();
   const User* user = find_user(request.name());
-  if (user == nullptr) return user_not_found();
+  if (user == nullptr) return etcd_error::kUserNotFound();
   etcdserverpb::AuthUserGetResponse response;
   for (const std::string& role : user->roles) response.add_roles(role);
   return response;

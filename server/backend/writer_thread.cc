@@ -52,8 +52,8 @@
 #include <utility>
 
 #include "common/ensure.h"
+#include "common/etcd_error.h"
 #include "common/fs/held_directory.h"
-#include "common/overload.h"
 #include "common/stop_process.h"
 #include "common/sys/pulse.h"
 #include "server/backend/full_disk.h"
@@ -222,7 +222,8 @@ void WriterThread::take_over(std::string path, Callback<void(Loaded)> done) {
 void WriterThread::defragment(replica::MaintenancePort::HasTime has_time,
                               Callback<void(Status)> done) {
   if (defragment_callers_.size() >= kDefragmentCallersMax) {
-    return executor_.post([done = std::move(done)]() mutable { done(too_many_requests()); });
+    return executor_.post(
+        [done = std::move(done)]() mutable { done(etcd_error::kTooManyRequests()); });
   }
   log_.info("starting defragment");
   post([this, id = defragment_callers_.add(std::move(has_time), std::move(done))] {

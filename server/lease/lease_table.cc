@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "common/ensure.h"
+#include "common/etcd_error.h"
 #include "server/mvcc/store.h"
 
 namespace quorate::lease {
@@ -22,9 +23,9 @@ LeaseTable::LeaseTable(std::int64_t ttl_min)
 }
 
 Result<Record> LeaseTable::grant(LeaseId id, std::int64_t ttl) {
-  if (id == LeaseId{}) return mvcc::lease_not_found_error();
-  if (ttl > kTtlMax) return Error{Code::out_of_range, "etcdserver: too large lease TTL"};
-  if (exists(id)) return Error{Code::failed_precondition, "etcdserver: lease already exists"};
+  if (id == LeaseId{}) return etcd_error::kLeaseNotFound();
+  if (ttl > kTtlMax) return etcd_error::kTtlTooLarge();
+  if (exists(id)) return etcd_error::kLeaseExists();
   const Record record{id, std::max(ttl, ttl_min_), 0};
   add(record);
   return record;
@@ -32,7 +33,7 @@ Result<Record> LeaseTable::grant(LeaseId id, std::int64_t ttl) {
 
 Status LeaseTable::revoke(LeaseId id) {
   const auto slot = slot_of(id);
-  if (!slot) return mvcc::lease_not_found_error();
+  if (!slot) return etcd_error::kLeaseNotFound();
   keys_.detach_all(*slot);
   index_.erase(*slot);
   records_[*slot] = Record{};

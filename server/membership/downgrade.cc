@@ -5,6 +5,7 @@
 #include <limits>
 #include <optional>
 
+#include "common/etcd_error.h"
 #include "common/json/reader.h"
 #include "common/json/writer.h"
 #include "common/text/version_number.h"
@@ -46,7 +47,7 @@ Result<Downgrade> parse_downgrade(std::string_view json) {
 Result<std::string> downgrade_target(std::string_view version) {
   const auto parsed = parse_minor(version);
   if (parsed) return parsed->text();
-  return Error{Code::invalid_argument, "etcdserver: wrong downgrade target version format"};
+  return etcd_error::kBadVersionFormat();
 }
 
 std::string allowed_downgrade(std::string_view cluster_version) {

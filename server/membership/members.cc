@@ -3,24 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/etcd_error.h"
+
 namespace quorate::membership {
 namespace {
-
-Error not_found() {
-  return {Code::not_found, "etcdserver: member not found"};
-}
-Error id_exists() {
-  return {Code::failed_precondition, "etcdserver: member ID already exist"};
-}
-Error urls_exist() {
-  return {Code::failed_precondition, "etcdserver: Peer URLs already exists"};
-}
-Error too_many_learners() {
-  return {Code::failed_precondition, "etcdserver: too many learner members in cluster"};
-}
-Error not_a_learner() {
-  return {Code::failed_precondition, "etcdserver: can only promote a learner member"};
-}
 
 bool has_started_without_level(const Member& member) {
   return member.command_level == 0 && !member.client_urls.empty();
@@ -60,18 +46,18 @@ bool Members::is_url_taken(const std::vector<std::string>& urls, MemberId except
 }
 
 Status Members::add(Member member, std::size_t learners_max) {
-  if (is_removed(member.id)) return not_found();
-  if (find(member.id) != nullptr) return id_exists();
-  if (is_url_taken(member.peer_urls, member.id)) return urls_exist();
-  if (member.is_learner && learners() >= learners_max) return too_many_learners();
+  if (is_removed(member.id)) return etcd_error::kMemberNotFound();
+  if (find(member.id) != nullptr) return etcd_error::kMemberExists();
+  if (is_url_taken(member.peer_urls, member.id)) return etcd_error::kPeerUrlsExist();
+  if (member.is_learner && learners() >= learners_max) return etcd_error::kTooManyLearners();
   restore(std::move(member));
   return {};
 }
 
 Status Members::promote(MemberId id) {
-  if (find(id) == nullptr) return not_found();
+  if (find(id) == nullptr) return etcd_error::kMemberNotFound();
   Member& member = members_[id];
-  if (!member.is_learner) return not_a_learner();
+  if (!member.is_learner) return etcd_error::kNotLearner();
   member.is_learner = false;
   member.auto_promote = false;
   member.is_read_replica = false;
@@ -79,8 +65,8 @@ Status Members::promote(MemberId id) {
 }
 
 Status Members::update(MemberId id, std::vector<std::string> peer_urls, bool is_learner) {
-  if (find(id) == nullptr) return not_found();
-  if (is_url_taken(peer_urls, id)) return urls_exist();
+  if (find(id) == nullptr) return etcd_error::kMemberNotFound();
+  if (is_url_taken(peer_urls, id)) return etcd_error::kPeerUrlsExist();
   Member& member = members_[id];
   member.peer_urls = std::move(peer_urls);
   member.is_learner = is_learner;
@@ -88,7 +74,7 @@ Status Members::update(MemberId id, std::vector<std::string> peer_urls, bool is_
 }
 
 Status Members::remove(MemberId id) {
-  if (members_.erase(id) == 0) return not_found();
+  if (members_.erase(id) == 0) return etcd_error::kMemberNotFound();
   removed_.insert(id);
   return {};
 }

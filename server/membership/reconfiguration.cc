@@ -1,5 +1,7 @@
 #include "server/membership/reconfiguration.h"
 
+#include "common/etcd_error.h"
+
 namespace quorate::membership {
 namespace {
 
@@ -34,15 +36,10 @@ Voters voters_without(const Members& members, MemberId id, const std::set<Member
 
 Status need_quorum(const Voters& voters) {
   if (voters.has_quorum()) return {};
-  return not_enough_started();
+  return etcd_error::kNotEnoughStarted();
 }
 
 }  // namespace
-
-// etcd declares this error as FAILED_PRECONDITION but sends it as UNKNOWN, which clients expect.
-Error not_enough_started() {
-  return {Code::unknown, "etcdserver: re-configuration failed due to not enough started members"};
-}
 
 Status may_add_voter(const Members& members) {
   Voters voters = voters_without(members, MemberId{});
@@ -86,8 +83,7 @@ Status is_in_sync(Index learner, Index leader) {
   const auto tenth = leader.value() / 10;
   const auto rest = leader.value() % 10;
   if (learner.value() >= 9 * tenth + (9 * rest + 9) / 10) return {};
-  return Error{Code::failed_precondition,
-               "etcdserver: can only promote a learner member which is in sync with leader"};
+  return etcd_error::kLearnerNotInSync();
 }
 
 }  // namespace quorate::membership

@@ -11,9 +11,6 @@
 
 namespace quorate::membership {
 
-// The error of the next three checks.
-[[nodiscard]] Error not_enough_started();
-
 [[nodiscard]] Status may_add_voter(const Members& members);
 // A learner may always be removed. An unknown id is refused later, when the change is applied.
 [[nodiscard]] Status may_remove(const Members& members, MemberId id);

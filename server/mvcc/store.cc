@@ -9,19 +9,6 @@
 
 namespace quorate::mvcc {
 
-Error compacted_error() {
-  return {Code::out_of_range, "etcdserver: mvcc: required revision has been compacted"};
-}
-Error future_revision_error() {
-  return {Code::out_of_range, "etcdserver: mvcc: required revision is a future revision"};
-}
-Error key_not_found_error() {
-  return {Code::invalid_argument, "etcdserver: key not found"};
-}
-Error lease_not_found_error() {
-  return {Code::not_found, "etcdserver: requested lease not found"};
-}
-
 Store::Store(std::size_t cache_bytes_max, LeaseLookup& leases)
     : cache_{cache_bytes_max}, leases_{leases} {}
 
@@ -58,9 +45,9 @@ void Store::restored(Revision newest, Revision compacted) {
 }
 
 Result<Revision> Store::read_revision(Revision asked) const {
-  if (asked > revision_) return future_revision_error();
+  if (asked > revision_) return etcd_error::kFutureRevision();
   const Revision at = asked.value() <= 0 ? revision_ : asked;
-  if (at < compacted_) return compacted_error();
+  if (at < compacted_) return etcd_error::kCompacted();
   return at;
 }
 
@@ -88,8 +75,8 @@ bool Store::has_row_for(const PutOp& op, WantedRows& wanted) const {
 Result<PutOutcome> Store::put(const PutOp& op, std::vector<const Row*>& rows, WantedRows* wanted) {
   ENSURE(!is_writing());
   // Check the lease before the key, as etcd before 3.7 does. A transaction checks the key first.
-  if (op.lease != LeaseId{} && !leases_.exists(op.lease)) return lease_not_found_error();
-  if ((op.keeps_value || op.keeps_lease) && !index_.find(op.key)) return key_not_found_error();
+  if (op.lease != LeaseId{} && !leases_.exists(op.lease)) return etcd_error::kLeaseNotFound();
+  if ((op.keeps_value || op.keeps_lease) && !index_.find(op.key)) return etcd_error::kKeyNotFound();
   const std::lock_guard changing{change_lock_};
   const PutOutcome outcome = stage_put(op, wanted);
   publish(rows);
@@ -167,8 +154,8 @@ void Store::publish(std::vector<const Row*>& rows) {
 // ---- Compaction and the cache
 
 Status Store::compact(Revision at) {
-  if (at <= compacted_) return compacted_error();
-  if (at > revision_) return future_revision_error();
+  if (at <= compacted_) return etcd_error::kCompacted();
+  if (at > revision_) return etcd_error::kFutureRevision();
   const std::lock_guard changing{change_lock_};
   compacted_ = at;
   return {};

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/etcd_error.h"
 #include "common/result.h"
 #include "common/sys/change_lock.h"
 #include "server/mvcc/key_index.h"
@@ -22,12 +23,6 @@
 #include "server/mvcc/wanted_rows.h"
 
 namespace quorate::mvcc {
-
-// The errors of this folder; etcd's texts.
-[[nodiscard]] Error compacted_error();
-[[nodiscard]] Error future_revision_error();
-[[nodiscard]] Error key_not_found_error();
-[[nodiscard]] Error lease_not_found_error();
 
 // Thread: main. Other threads may read the revisions, the index and the cache under change_lock().
 class Store {

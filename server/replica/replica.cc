@@ -102,13 +102,13 @@ void Replica::campaign_alone() {
 void Replica::stop() {
   thread_checker_.check();
   lifecycle_.stop();
-  apply_loop_.stop(stopped());
-  proposer_.stop(stopped());
+  apply_loop_.stop(etcd_error::kStopped());
+  proposer_.stop(etcd_error::kStopped());
   installer_.stop();
-  members_.stop(stopped());
-  leader_transfer_.stop(stopped());
-  reads_.index_queue().stop(stopped());
-  leases_.stop(stopped());  // after the reads, whose failure queues renewals again
+  members_.stop(etcd_error::kStopped());
+  leader_transfer_.stop(etcd_error::kStopped());
+  reads_.index_queue().stop(etcd_error::kStopped());
+  leases_.stop(etcd_error::kStopped());  // after the reads, whose failure queues renewals again
 }
 
 // ---- Ticks and turns
@@ -206,13 +206,13 @@ void Replica::snapshot_reported(MemberId peer, bool arrived) {
 
 void Replica::hash_kv(const HashQuery& query, KvHashed done) {
   thread_checker_.check();
-  if (lifecycle_.is_stopped()) return done(stopped());
+  if (lifecycle_.is_stopped()) return done(etcd_error::kStopped());
   hasher_.find(query, std::move(done));
 }
 
 void Replica::set_cluster_version(std::string_view version, CommandDone done) {
   thread_checker_.check();
-  if (lifecycle_.is_stopped()) return done(Command{}, stopped());
+  if (lifecycle_.is_stopped()) return done(Command{}, etcd_error::kStopped());
   proposer_.publish(version_key(version), std::move(done), Repeat::never);
 }
 

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "common/etcd_error.h"
 #include "common/lag.h"
 #include "common/rng.h"
 #include "common/sys/worker_thread.h"
@@ -142,7 +143,7 @@ replica::TimePage Peers::times(Revision from) const {
 }
 
 void Peers::promote_member(MemberId id, replica::MembersChanged done) {
-  if (!leads()) return done(Error{Code::failed_precondition, "etcdserver: not leader"});
+  if (!leads()) return done(etcd_error::kNotLeader());
   replica::OwnChangeListener* const listener = replica_->proposer().listener();
   replica_->members().promote(id, [listener, id, done = std::move(done)](
                                       Result<std::vector<membership::Member>> all) mutable {

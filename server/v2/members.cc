@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/etcd_error.h"
 #include "common/json/reader.h"
 #include "common/json/scanner.h"
 #include "common/json/writer.h"
@@ -31,8 +32,6 @@ using MembersResult = Result<std::vector<Member>>;
 
 constexpr std::string_view kMemberMethods = "GET,POST,DELETE,PUT";
 constexpr std::string_view kInternal = "Internal Server Error";
-// The replica's error text for peer URLs that another member has.
-constexpr std::string_view kUrlsExist = "etcdserver: Peer URLs already exists";
 
 json::Object member_json(const Member& member) {
   return json::Object{}
@@ -239,7 +238,7 @@ class MembersCall final : public BodyCall {
 
   void refuse_change(const Error& error) {
     if (AuditedExchange* const line = audit()) line->set_error(error);
-    if (error.message == kUrlsExist) return refuse(409, "membership: peerURL exists");
+    if (error == etcd_error::kPeerUrlsExist()) return refuse(409, "membership: peerURL exists");
     refuse(500, kInternal);
   }
   void refuse_unknown(MemberId id) { refuse(404, "No such member: " + to_hex(id)); }

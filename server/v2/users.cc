@@ -150,7 +150,7 @@ class UsersCall final : public BodyCall {
         [self = Ptr{this}](const Result<std::string>& hash) { self->hashed(hash); });
   }
   void hashed(const Result<std::string>& hash) {
-    if (!hash && hash.error() == auth::too_many_requests()) {
+    if (!hash && hash.error() == etcd_error::kTooManyRequests()) {
       return respond_busy(context(), exchange(), hash.error());
     }
     if (!hash || json::decode_base64(*hash, hash_)) return fail();

@@ -195,7 +195,7 @@ net::ResponderPtr Application::open_http(const net::RequestHead& head, net::Exch
   const Services& services = context_.services;
   if ((services.phase == Phase::starting || services.is_stopped) &&
       !is_served_while_starting(*path)) {
-    const Error why = services.is_stopped ? replica::stopped() : still_starting();
+    const Error why = services.is_stopped ? etcd_error::kStopped() : still_starting();
     return http::open_text_handler(std::move(exchange), 503, why.message + "\n");
   }
   if (auto handler = open_status_handler(context_.services, handlers_, routed, exchange))

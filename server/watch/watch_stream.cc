@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/ensure.h"
+#include "common/etcd_error.h"
 #include "server/watch/context.h"
 #include "server/watch/pause.h"
 
@@ -15,7 +16,6 @@ namespace {
 constexpr std::int64_t kNoWatch = -1;  // the id in responses that concern no single watch
 constexpr std::string_view kDuplicateId = "mvcc: duplicate watch ID provided on the WatchStream";
 constexpr std::string_view kEmptyRange = "mvcc: watcher range is empty";
-constexpr std::string_view kTooMany = "etcdserver: too many requests";
 constexpr std::size_t kMessageBytesMax = 0x7fffffff;  // the most that Go's gRPC sends
 constexpr std::size_t kUnparkedAtOnce = 2000;
 // While memory is short, a watcher catches up in steps of this size, because it may have stalled.
@@ -210,7 +210,8 @@ void WatchStream::respond(Revision header, const ResponseFields& fields) {
   mark_ready();
   if (outbox_.bytes() > context_.config.stream_bytes_max + context_.config.response_bytes_max &&
       port_.is_backlogged()) {
-    fail({Code::unavailable, std::string{kTooMany}});  // etcd's Go client resumes after this code
+    // etcd's Go client resumes after this code.
+    fail({Code::unavailable, etcd_error::kTooManyRequests.text()});
   }
 }
 

@@ -259,7 +259,7 @@ void Frontend::check_leader() {
   heartbeats_without_leader_ = services_.has_leader() ? 0 : heartbeats_without_leader_ + 1;
   if (heartbeats_without_leader_ < most) return;
   heartbeats_without_leader_ = 0;
-  services_.lasting.end_streams_that_need_leader(replica::no_leader());
+  services_.lasting.end_streams_that_need_leader(etcd_error::kNoLeader());
 }
 
 // ---- Stopping
@@ -270,17 +270,17 @@ void Frontend::drain_clients() {
 }
 
 void Frontend::end_endless_calls() {
-  services_.lasting.end_endless(replica::stopped());
+  services_.lasting.end_endless(etcd_error::kStopped());
   v2_context_.waits.end_all();
 }
 
 void Frontend::refuse_calls() {
   services_.is_stopped = true;
-  services_.leader_gate.fail_waiting(replica::stopped());
+  services_.leader_gate.fail_waiting(etcd_error::kStopped());
 }
 
 void Frontend::end_all_calls() {
-  services_.lasting.end_all(replica::stopped());
+  services_.lasting.end_all(etcd_error::kStopped());
 }
 
 void Frontend::close() {

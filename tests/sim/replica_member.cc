@@ -335,7 +335,7 @@ void ReplicaMember::promote_member(MemberId leader, MemberId learner,
   ask<std::vector<membership::Member>>(
       leader,
       [learner](ReplicaMember& other, replica::MembersChanged finish) {
-        if (other.node()->role() != raft::Role::leader) return finish(replica::not_leader());
+        if (other.node()->role() != raft::Role::leader) return finish(etcd_error::kNotLeader());
         other.replica().members().promote(learner, std::move(finish));
       },
       std::move(done));

@@ -18,7 +18,7 @@ constexpr std::size_t kRenewalStreamsMax = 3;
 constexpr std::chrono::nanoseconds kReconnectPauseMin = std::chrono::milliseconds{100};
 
 Error lease_not_found() {
-  return {Code::not_found, client::kLeaseNotFound.text()};
+  return client::kLeaseNotFound();
 }
 
 }  // namespace

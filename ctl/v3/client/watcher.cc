@@ -15,12 +15,12 @@ constexpr std::size_t kWaitingMax = 64;
 
 Error reason_of(const pb::WatchResponse& response) {
   if (response.compact_revision() != 0) {
-    return {Code::out_of_range, client::kCompacted.text()};
+    return client::kCompacted();
   }
   if (!response.cancel_reason().empty()) {
     return {Code::failed_precondition, response.cancel_reason()};
   }
-  return {Code::out_of_range, client::kFutureRevision.text()};
+  return client::kFutureRevision();
 }
 
 }  // namespace

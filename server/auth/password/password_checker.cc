@@ -29,7 +29,7 @@ void PasswordChecker::check(std::string username, std::string stored_hash, std::
     wipe(password);
     return done(true);
   }
-  if (waiting_ >= options_.waiting_max) return done(too_many_requests());
+  if (waiting_ >= options_.waiting_max) return done(etcd_error::kTooManyRequests());
   ++waiting_;
   auto& requesters = checks_[key];
   requesters.push_back(std::move(done));
@@ -55,7 +55,7 @@ void PasswordChecker::finish_check(const Key& key, bool fits) {
 
 void PasswordChecker::hash(std::string password, Hashed done) {
   thread_checker_.check();
-  if (waiting_ >= options_.waiting_max) return done(too_many_requests());
+  if (waiting_ >= options_.waiting_max) return done(etcd_error::kTooManyRequests());
   ++waiting_;
   BcryptSalt salt;
   secrets_.fill(salt);

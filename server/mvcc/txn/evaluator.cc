@@ -168,8 +168,9 @@ Status Evaluator::check_ops(const TxnOp& op, std::size_t& at, Checked what) cons
 
 Status Evaluator::check_put(const PutOp& op) const {
   const bool keeps = op.keeps_value || op.keeps_lease;
-  if (keeps && !store_.index().find(op.key)) return key_not_found_error();
-  if (op.lease != LeaseId{} && !store_.leases().exists(op.lease)) return lease_not_found_error();
+  if (keeps && !store_.index().find(op.key)) return etcd_error::kKeyNotFound();
+  if (op.lease != LeaseId{} && !store_.leases().exists(op.lease))
+    return etcd_error::kLeaseNotFound();
   return {};
 }
 
@@ -178,8 +179,8 @@ Status Evaluator::check_put(const PutOp& op) const {
 // compaction.
 Status Evaluator::check_range(const RangeOp& op) const {
   if (op.at == Revision{}) return {};
-  if (op.at > at_) return future_revision_error();
-  if (op.at < compacted_) return compacted_error();
+  if (op.at > at_) return etcd_error::kFutureRevision();
+  if (op.at < compacted_) return etcd_error::kCompacted();
   return {};
 }
 

@@ -1,5 +1,6 @@
 #include "server/peer/wire/leader_wire.h"
 
+#include "common/etcd_error.h"
 #include "common/wire.h"
 #include "common/wire_fields.h"
 
@@ -10,11 +11,8 @@ using wire::LeaseKeepAliveResponse;
 using wire::LeaseTimeToLiveRequest;
 using wire::LeaseTimeToLiveResponse;
 
-// The error texts that clients get. Between members, etcd uses the "Inside" text for the first.
-constexpr std::string_view kNoLearner = "etcdserver: can only promote a learner member";
+// Between members, etcd uses this text for kNotLearner.
 constexpr std::string_view kNoLearnerInside = "membership: can only promote a learner member";
-constexpr std::string_view kNotInSync =
-    "etcdserver: can only promote a learner member which is in sync with leader";
 
 Error malformed_response() {
   return {Code::unavailable, "malformed response"};
@@ -107,15 +105,15 @@ Result<replica::LeaseView> parse_lease(std::string_view body) {
 
 PromotionRefusal promotion_refusal(const Error& error) {
   if (error.code == Code::not_found) return {404, "membership: ID not found"};
-  if (error.message == kNoLearner) return {412, std::string{kNoLearnerInside}};
-  if (error.message == kNotInSync) return {412, error.message};
+  if (error == etcd_error::kNotLearner()) return {412, std::string{kNoLearnerInside}};
+  if (error == etcd_error::kLearnerNotInSync()) return {412, error.message};
   return {500, error.message};
 }
 
 Error promotion_error(int status, const std::string& text) {
-  if (status == 404) return {Code::not_found, "etcdserver: member not found"};
-  if (text == kNoLearnerInside) return {Code::failed_precondition, std::string{kNoLearner}};
-  if (text == kNotInSync) return {Code::failed_precondition, text};
+  if (status == 404) return etcd_error::kMemberNotFound();
+  if (text == kNoLearnerInside) return etcd_error::kNotLearner();
+  if (text == etcd_error::kLearnerNotInSync.whole) return etcd_error::kLearnerNotInSync();
   return {Code::unavailable, text};
 }
 

@@ -11,11 +11,12 @@ namespace quorate::replica {
 
 Status StateMachine::check_alarms(const Request& request) const {
   if (alarms_.is_raised(etcdserverpb::CORRUPT) && is_blocked_by_corrupt_alarm(request))
-    return corrupt();
+    return etcd_error::kCorruptCluster();
   if (!alarms_.is_raised(etcdserverpb::NOSPACE)) return {};
   // Since 3.6.14, etcd also counts the puts in nested transactions.
   const bool counts_nested = minor_of(cluster_version_) >= 6;
-  if (needs_space(request) || (counts_nested && space_cost(request) > 0)) return no_space();
+  if (needs_space(request) || (counts_nested && space_cost(request) > 0))
+    return etcd_error::kNoSpace();
   return {};
 }
 

@@ -158,7 +158,7 @@ void LeaseCoordinator::checkpoint(const std::vector<lease::Checkpoint>& checkpoi
 
 void LeaseCoordinator::renew(LeaseId id, LeaseRenewed done) {
   core_.thread.check();
-  if (core_.lifecycle.is_stopped()) return done(stopped());
+  if (core_.lifecycle.is_stopped()) return done(etcd_error::kStopped());
   renew({id, core_.ticks.deadline(), std::move(done)});
 }
 
@@ -189,7 +189,8 @@ void LeaseCoordinator::renew(Renewal renewal) {
                             const Command&, const Result<Applied>& result) mutable {
     if (result) return renewal.done(ttl);
     const Error& error = result.error();
-    if (error != replica::leader_changed() && error != leader_failed()) return renewal.done(error);
+    if (error != etcd_error::kLeaderChanged() && error != etcd_error::kLeaderFailed())
+      return renewal.done(error);
     renew(std::move(renewal));  // the new leader knows nothing of this renewal
   });
 }
@@ -236,7 +237,7 @@ void LeaseCoordinator::respond_to_renewals() {
   if (renewals_.empty() || !is_awake_) return;
   for (auto& each : std::exchange(renewals_, {})) {
     if (each.deadline_tick <= core_.ticks.now()) {
-      each.done(timed_out());
+      each.done(etcd_error::kTimedOut());
     } else {
       renew(std::move(each));  // waits again if nothing has changed; its deadline stays
     }
@@ -247,7 +248,7 @@ void LeaseCoordinator::respond_to_renewals() {
 
 void LeaseCoordinator::look_up(LeaseId id, LeaseFound done) {
   core_.thread.check();
-  if (core_.lifecycle.is_stopped()) return done(stopped());
+  if (core_.lifecycle.is_stopped()) return done(etcd_error::kStopped());
   look_up({id, core_.ticks.deadline(), std::move(done)});
 }
 
@@ -301,7 +302,8 @@ void LeaseCoordinator::respond_to_look_ups() {
   if (look_ups_.empty() || !is_awake_) return;
   for (auto& each : std::exchange(look_ups_, {})) {
     if (each.deadline_tick <= core_.ticks.now()) {
-      each.done(core_.consensus.node().leader() == MemberId{} ? no_leader() : timed_out());
+      each.done(core_.consensus.node().leader() == MemberId{} ? etcd_error::kNoLeader()
+                                                              : etcd_error::kTimedOut());
     } else {
       look_up(std::move(each));
     }

@@ -115,18 +115,19 @@ void Proposer::admit(CommandHeader header, Request request, std::string_view wir
                      Repeat repeat) {
   Quota& quota = parts_.quota;
   const std::uint64_t cost = space_cost(request);
-  Status admitted =
-      core_.lifecycle.is_stopped() ? Status{stopped()} : check_anonymous(header.who, request);
+  Status admitted = core_.lifecycle.is_stopped() ? Status{etcd_error::kStopped()}
+                                                 : check_anonymous(header.who, request);
   if (admitted) admitted = quota.check_deletes(request);
   const bool waits = quota.must_wait(cost);
-  if (admitted && !waits && !quota.take_disk_space(cost)) admitted = no_disk_space();
+  if (admitted && !waits && !quota.take_disk_space(cost)) admitted = kNoDiskSpace();
   if (admitted && !waits && !quota.has_space_for(cost)) {
     return quota.refuse(std::move(request), std::move(done));
   }
   const std::size_t entry_bytes = encoded_size(header, request, wire.size());
-  if (admitted && entry_bytes > core_.config.request_bytes_max) admitted = too_large();
+  if (admitted && entry_bytes > core_.config.request_bytes_max)
+    admitted = etcd_error::kRequestTooLarge();
   if (admitted) admitted = has_capacity();
-  if (admitted && quota.is_held_back(request)) admitted = no_space();
+  if (admitted && quota.is_held_back(request)) admitted = etcd_error::kNoSpace();
   if (!admitted) return done(Command{std::move(header), std::move(request), {}}, admitted.error());
   enqueue(make_command(std::move(header), std::move(request), wire, core_.clock.wall()),
           std::move(done), repeat);
@@ -137,7 +138,8 @@ void Proposer::propose(v2store::Command request, V2Done done) {
   core_.thread.check();
   const Call call{*this};
   request.id = call.id();
-  const Status is_open = core_.lifecycle.is_stopped() ? Status{stopped()} : has_capacity();
+  const Status is_open =
+      core_.lifecycle.is_stopped() ? Status{etcd_error::kStopped()} : has_capacity();
   if (!is_open) return done(is_open.error());
   const auto admitted = parts_.quota.admit(request);
   if (!admitted) return done(admitted.error());
@@ -182,7 +184,7 @@ Status Proposer::has_capacity() const {
   // Proposals that wait for the backend or for the leader are only pending.
   const bool is_stuck = node.log_bytes() > 2 * config.unflushed_bytes_max ||
                         pending_.bytes() > config.raft.uncommitted_bytes_max;
-  if (is_stuck || backlog > config.apply_backlog_max) return too_many_requests();
+  if (is_stuck || backlog > config.apply_backlog_max) return etcd_error::kTooManyRequests();
   return {};
 }
 
@@ -227,7 +229,7 @@ void Proposer::withdraw(RequestId id) {
 void Proposer::tick() {
   expire_queued();
   const std::size_t expired =
-      pending_.expire(core_.ticks.now(), timed_out(), [this](const Command& command) {
+      pending_.expire(core_.ticks.now(), etcd_error::kTimedOut(), [this](const Command& command) {
         if (listener_ != nullptr) late_.add(command, core_.consensus.node().term());
       });
   core_.state.counters().proposals_failed += expired;
@@ -238,7 +240,7 @@ void Proposer::expire_queued() {
   const Deadline present = now();
   if (parts_.quota.is_awaited()) queue_.put_back(parts_.quota.release(present));
   held_.drop_expired(present.time);
-  for (const RequestId id : queue_.remove_expired(present)) fail(id, timed_out());
+  for (const RequestId id : queue_.remove_expired(present)) fail(id, etcd_error::kTimedOut());
 }
 
 void Proposer::fail(RequestId id, const Error& error) {
@@ -302,7 +304,7 @@ void Proposer::propose_batch() {
     return is_outdated;
   });
   if (!batch.empty()) send(std::move(batch));
-  for (const RequestId id : outdated) fail(id, leader_changed());
+  for (const RequestId id : outdated) fail(id, etcd_error::kLeaderChanged());
 }
 
 void Proposer::send(std::vector<OwnProposal> batch) {
@@ -321,7 +323,7 @@ void Proposer::send(std::vector<OwnProposal> batch) {
   } else if (core_.consensus.propose(std::move(proposals))) {
     return;
   }
-  for (const RequestId id : ids) fail(id, proposal_dropped());
+  for (const RequestId id : ids) fail(id, kProposalDropped());
 }
 
 // Conf changes wait for the leader's check. Returns false if all proposals were dropped.
@@ -359,7 +361,7 @@ void Proposer::settle_sent() {
   SentProposals::Settled settled = sent_.settle(applied.value_or(Term{}));
   late_.settle(applied.value_or(Term{}));
   queue_.put_back(std::move(settled.lost));
-  for (const RequestId id : settled.unknown) fail(id, leader_failed());
+  for (const RequestId id : settled.unknown) fail(id, etcd_error::kLeaderFailed());
   for (const RequestId id : settled.withdrawn) fail(id, withdrawn());
 }
 

@@ -45,7 +45,7 @@ void Quota::set_disk_space(std::uint64_t bytes, std::optional<std::int64_t> back
                        .file_system_bytes = file_system_bytes_};
     return !now.can_make_disk_space(is_history_spent_);
   };
-  for (auto& [command, done] : take_waiting(is_refused)) done(command, no_disk_space());
+  for (auto& [command, done] : take_waiting(is_refused)) done(command, kNoDiskSpace());
 }
 
 void Quota::set_history_spent(bool is_so) {
@@ -118,7 +118,7 @@ Result<Quota::Admitted> Quota::admit(const v2store::Command& request) {
   const std::uint64_t cost = space_cost(request);
   if (cost == 0) return Admitted::at_once;
   const auto grows = [&] { return !fits_in_place(request, core_.state.v2_store().tree()); };
-  if (!leaves_disk_to_v3(cost) && grows()) return no_disk_space();
+  if (!leaves_disk_to_v3(cost) && grows()) return kNoDiskSpace();
   const std::int64_t nodes = flusher_.v2_node_bytes();
   const std::int64_t bytes = compacts_by_size() ? std::max(v3_bytes(), nodes) : charged_bytes();
   const bool fits_quota = is_below_quota(bytes, cost);
@@ -126,7 +126,7 @@ Result<Quota::Admitted> Quota::admit(const v2store::Command& request) {
   const bool may_wait = compacts_by_size() && is_below_quota(nodes, cost) &&
                         !exceeds_disk(static_cast<std::int64_t>(cost));
   if (may_wait && must_wait(cost)) return Admitted::after_waiting;
-  return disk_space_ / kCopiesOnDisk < cost ? no_disk_space() : no_space();
+  return disk_space_ / kCopiesOnDisk < cost ? kNoDiskSpace() : etcd_error::kNoSpace();
 }
 
 // The disk may be smaller than the quota. While authentication is on, the v2 store may grow only as
@@ -200,9 +200,10 @@ void Quota::refuse(Request refused, CommandDone done) {
   Command command{{}, std::move(refused), {}};
   if (is_learner()) {
     warn_as_learner();
-    return done(command, no_space());
+    return done(command, etcd_error::kNoSpace());
   }
-  if (core_.state.alarms().has({etcdserverpb::NOSPACE, self})) return done(command, no_space());
+  if (core_.state.alarms().has({etcdserverpb::NOSPACE, self}))
+    return done(command, etcd_error::kNoSpace());
   refused_.push_back({std::move(command), std::move(done)});
   if (refused_.size() > 1) return;  // the alarm is on its way
   etcdserverpb::AlarmRequest request;
@@ -214,7 +215,7 @@ void Quota::refuse(Request refused, CommandDone done) {
                                // If raising the alarm failed, the next request over the quota
                                // tries again.
                                for (auto& each : std::exchange(refused_, {}))
-                                 each.done(each.command, no_space());
+                                 each.done(each.command, etcd_error::kNoSpace());
                              });
 }
 
@@ -323,7 +324,7 @@ void Quota::refuse_waiting(std::int64_t cost_min) {
   const auto is_too_large = [cost_min](const Waiting& each) { return each.cost >= cost_min; };
   for (auto& [command, done] : take_waiting(is_too_large)) {
     if (std::holds_alternative<V2CommandPtr>(command.request)) {
-      done(command, no_space());
+      done(command, etcd_error::kNoSpace());
     } else {
       refuse(std::move(command.request), std::move(done));
     }

@@ -18,12 +18,12 @@ Reads::Reads(const Core& core, const Ports& ports)
 
 void Reads::confirm(ReadWaiter waiter) {
   core_.thread.check();
-  if (core_.lifecycle.is_stopped()) return waiter(stopped());
+  if (core_.lifecycle.is_stopped()) return waiter(etcd_error::kStopped());
   index_queue_.add(std::move(waiter));
 }
 
 void Reads::tick() {
-  index_queue_.tick(timed_out());
+  index_queue_.tick(etcd_error::kTimedOut());
 }
 
 void Reads::end_turn() {

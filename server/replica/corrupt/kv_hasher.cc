@@ -38,7 +38,7 @@ class KvHasher::Job final : public HistoryConsumer {
     if (has_begun_) return;
     if (pin_.is_void()) return on_failed(state_replaced());
     if (store_.revision() < at_) {
-      if (owner_.core_.ticks.now() >= deadline_) on_failed(mvcc::future_revision_error());
+      if (owner_.core_.ticks.now() >= deadline_) on_failed(etcd_error::kFutureRevision());
       return;
     }
     has_begun_ = true;
@@ -144,7 +144,7 @@ void KvHasher::find(const HashQuery& query, KvHashed done) {
     const Revision begun =
         flusher_.compaction().running().value_or(core_.state.store().compacted());
     if (*query.compacted < begun || query.at < *query.compacted) {
-      return done(mvcc::compacted_error());
+      return done(etcd_error::kCompacted());
     }
     return begin(query.kind, query.at, *query.compacted, std::move(done));
   }

@@ -10,10 +10,10 @@ namespace quorate::replica {
 
 void LeaderTransfer::move_to(MemberId to, Done done) {
   core_.thread.check();
-  if (core_.lifecycle.is_stopped()) return done(stopped());
-  if (core_.consensus.node().role() != raft::Role::leader) return done(not_leader());
+  if (core_.lifecycle.is_stopped()) return done(etcd_error::kStopped());
+  if (core_.consensus.node().role() != raft::Role::leader) return done(etcd_error::kNotLeader());
   const auto* member = core_.state.members().find(to);
-  if (member == nullptr || member->is_learner) return done(bad_transferee());
+  if (member == nullptr || member->is_learner) return done(etcd_error::kBadTransferee());
   core_.log.info("leadership transfer starting", {{"transferee", to_hex(to)}});
   core_.consensus.step(raft::TransferAsked{to});
   waiting_.push_back({to, core_.ticks.deadline(), std::move(done)});

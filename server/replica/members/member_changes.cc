@@ -35,7 +35,7 @@ template <class Again>
 MemberChanges::Done again_if_lost(MemberChanges::Done done, Again again) {
   return [done = std::move(done),
           again = std::move(again)](Result<std::vector<membership::Member>> changed) mutable {
-    if (changed || changed.error() != leader_changed()) return done(std::move(changed));
+    if (changed || changed.error() != etcd_error::kLeaderChanged()) return done(std::move(changed));
     again(std::move(done));
   };
 }
@@ -53,7 +53,7 @@ MemberChanges::~MemberChanges() = default;
 
 void MemberChanges::add(const std::vector<Url>& peer_urls, membership::MemberKind kind, Done done) {
   core_.thread.check();
-  if (core_.lifecycle.is_stopped()) return done(stopped());
+  if (core_.lifecycle.is_stopped()) return done(etcd_error::kStopped());
   const Proposer::Call call{core_.proposer};
   membership::Member member;
   member.id = membership::added_member_id(peer_urls, core_.clock.wall());
@@ -85,7 +85,7 @@ void MemberChanges::add_voter(RequestId call, const membership::Member& member, 
 
 void MemberChanges::remove(MemberId id, Done done) {
   core_.thread.check();
-  if (core_.lifecycle.is_stopped()) return done(stopped());
+  if (core_.lifecycle.is_stopped()) return done(etcd_error::kStopped());
   const Proposer::Call call{core_.proposer};
   remove(call.id(), id, std::move(done));
 }
@@ -101,7 +101,7 @@ void MemberChanges::remove(RequestId call, MemberId id, Done done) {
 
 void MemberChanges::update(MemberId id, std::vector<std::string> peer_urls, Done done) {
   core_.thread.check();
-  if (core_.lifecycle.is_stopped()) return done(stopped());
+  if (core_.lifecycle.is_stopped()) return done(etcd_error::kStopped());
   const Proposer::Call call{core_.proposer};
   membership::Member member;
   member.id = id;
@@ -112,7 +112,7 @@ void MemberChanges::update(MemberId id, std::vector<std::string> peer_urls, Done
 
 void MemberChanges::promote(MemberId id, Done done) {
   core_.thread.check();
-  if (core_.lifecycle.is_stopped()) return done(stopped());
+  if (core_.lifecycle.is_stopped()) return done(etcd_error::kStopped());
   const Proposer::Call call{core_.proposer};
   if (core_.consensus.node().role() != raft::Role::leader) {
     return ask_leader_to_promote(id, std::move(done));
@@ -132,7 +132,7 @@ void MemberChanges::promote(MemberId id, Done done) {
 // Only the leader knows how much of the log a learner has.
 void MemberChanges::ask_leader_to_promote(MemberId id, Done done) {
   const MemberId leader = core_.consensus.node().leader();
-  if (leader == MemberId{}) return done(no_leader());
+  if (leader == MemberId{}) return done(etcd_error::kNoLeader());
   const RequestId question = core_.ids.next();
   pending_.add(question, question, std::move(done), core_.ticks.deadline());
   peers_.promote_member(leader, id, [this, question](Result<std::vector<membership::Member>> all) {
@@ -154,7 +154,7 @@ Status MemberChanges::check_in_sync(MemberId id) const {
 
 // The leader checks again, unless it is an etcd. This check also works without a leader.
 void MemberChanges::propose_if_safe(RequestId call, const raftpb::ConfChange& change, Done done) {
-  if (pending_.size() >= kChangesMax) return done(too_many_requests());
+  if (pending_.size() >= kChangesMax) return done(etcd_error::kTooManyRequests());
   pending_.add(call, call, std::move(done), core_.ticks.deadline());
   voter_check_->begin(change, [this, call, change](const Status& status) {
     Done waiting = pending_.take(call);
@@ -165,7 +165,7 @@ void MemberChanges::propose_if_safe(RequestId call, const raftpb::ConfChange& ch
 }
 
 void MemberChanges::propose(RequestId call, raftpb::ConfChange change, Done done, Repeat repeat) {
-  if (pending_.size() >= kChangesMax) return done(too_many_requests());
+  if (pending_.size() >= kChangesMax) return done(etcd_error::kTooManyRequests());
   const RequestId id = core_.ids.next();
   change.set_id(id.value());
   core_.proposer.propose_change(id, change.SerializeAsString(), repeat);
@@ -195,7 +195,7 @@ void MemberChanges::end_turn() {
 void MemberChanges::tick() {
   contacts_.tick();
   voter_check_->tick();
-  pending_.expire(core_.ticks.now(), timed_out());
+  pending_.expire(core_.ticks.now(), etcd_error::kTimedOut());
   auto_promotion_->tick();
 }
 

@@ -60,7 +60,7 @@ void VoterCheck::call_roll(RollCall::IsEnough is_safe, std::optional<MemberId> r
     const bool removes_absent = removed && !present.contains(*removed);
     if (removes_absent || is_safe(present)) return done(Status{});
     log_refusal(present);
-    done(unhealthy());
+    done(etcd_error::kUnhealthy());
   };
   roll_call_.begin(all, std::move(is_safe), std::move(decide));
 }

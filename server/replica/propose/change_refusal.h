@@ -33,14 +33,14 @@ struct ChangeRefusal {
   raft::Message message{.type = raft::MessageType::propose, .to = to, .from = from};
   message.context = SharedBytes{kPinnedContext};
   message.index = Index{refusal.id.value()};
-  message.reject = refusal.error == unhealthy();
+  message.reject = refusal.error == etcd_error::kUnhealthy();
   return message;
 }
 
 [[nodiscard]] inline std::optional<ChangeRefusal> refusal_in(const raft::Message& message) {
   if (!is_pinned(message) || !message.entries.empty()) return {};
   return ChangeRefusal{RequestId{message.index.value()},
-                       message.reject ? unhealthy() : membership::not_enough_started()};
+                       message.reject ? etcd_error::kUnhealthy() : etcd_error::kNotEnoughStarted()};
 }
 
 }  // namespace quorate::replica

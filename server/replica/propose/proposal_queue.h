@@ -25,7 +25,8 @@ struct Deadline {
 // Whether a proposal that one leader has lost may go to the next.
 enum class Repeat : std::uint8_t {
   if_lost,  // once it is certain that the proposal can never be committed
-  never,    // it rests on what was true in its term, and fails with leader_changed() in any other
+  never,    // it rests on what was true in its term, and fails with etcd_error::kLeaderChanged() in
+            // any other
   once,     // it is not sent again even within its term, because a late copy would do harm
   freely    // also if its fate is unknown, because applying it twice does no harm
 };

@@ -115,7 +115,7 @@ class AuditedCall final : public CallAudit {
   [[nodiscard]] bool is_wanted() const { return kind_ != AuditKind::read || log_.has_reads(); }
 
   [[nodiscard]] ResultCode result_code_of(const Error& end) const {
-    if (end == auth::user_not_found() && is_caller_unknown()) return ResultCode::refused;
+    if (end == etcd_error::kUserNotFound() && is_caller_unknown()) return ResultCode::refused;
     const bool may_change = kind_ == AuditKind::change || kind_ == AuditKind::wait;
     return audit::result_code_of(end, audit::Pending{may_change && !is_logged_});
   }

@@ -88,7 +88,7 @@ class CheckHandler : public net::Responder {
   // Why clients should use other members now; empty if there is no such reason.
   [[nodiscard]] std::string read_error() const {
     if (services_.phase == Phase::starting) return still_starting().message;
-    if (services_.phase == Phase::stopping) return replica::stopped().message;
+    if (services_.phase == Phase::stopping) return etcd_error::kStopped().message;
     if (services_.maintenance.has_failed_read()) return std::string{kUnreadable};
     return std::string{services_.budget.is_starved() ? kStarved : ""};
   }

@@ -36,7 +36,7 @@ void run_decoder(Services& services, net::Holder& holder, Share share, std::size
         share = {};
         const bool has_outgrown = text && text->size() > std::max(share_bytes, net::kSmallBytes);
         if (has_outgrown && !services.budget.take(holder, text->size())) {
-          return done(replica::too_many_requests());
+          return done(etcd_error::kTooManyRequests());
         }
         done(std::move(text));
       });
@@ -66,14 +66,14 @@ class BodyDecoding final : public Operation {
     if (services().replica.access().is_on()) {
       const auto who = caller_of(services(), caller_);
       if (!who) return report(who.error());
-      if (who->is_nobody()) return report(auth::user_empty());
+      if (who->is_nobody()) return report(etcd_error::kUserEmpty());
     }
     net::Holder& holder = response_.exchange()->holder();
     const std::size_t bytes = decoding_bytes(body_.size());
     if (auto share = services().budget.take(holder, bytes)) return decode(*std::move(share));
     place_ = services().budget.wait(
         holder, bytes, [this](Share share) { decode(std::move(share)); },
-        [this] { report(replica::too_many_requests()); });
+        [this] { report(etcd_error::kTooManyRequests()); });
   }
 
   // As the gateway does. A challenge would make the browser ask for a password.

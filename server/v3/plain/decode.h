@@ -32,7 +32,7 @@ struct Decoded {
   std::vector<std::string> warnings;
 };
 
-// Errors: too_many_requests(), and those of kube::decode() for a broken object.
+// Errors: etcd_error::kTooManyRequests(), and those of kube::decode() for a broken object.
 // Thread: main. `done` may run inside the call. Requires: `done` keeps `holder` alive.
 void decode_as_json(Services& services, net::Holder& holder, std::string value,
                     std::int64_t mod_revision, Callback<void(Result<Decoded>)> done);

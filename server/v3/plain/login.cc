@@ -24,12 +24,12 @@ void check_on_this_state(Services& services, const BasicLogin& login, LoggedIn d
   const auth::Store& store = services.replica.access().store();
   if (!store.is_enabled()) return done(auth::Identity{});
   auto hash = store.password_hash_of(login.name);
-  if (!hash) return done(auth::wrong_password());
+  if (!hash) return done(etcd_error::kWrongPassword());
   services.passwords.check(login.name, *std::move(hash), login.password,
                            [who = auth::Identity{login.name, store.revision()},
                             done = std::move(done)](Result<bool> fits) mutable {
                              if (!fits) return done(fits.error());
-                             if (!*fits) return done(auth::wrong_password());
+                             if (!*fits) return done(etcd_error::kWrongPassword());
                              done(std::move(who));
                            });
 }
@@ -41,7 +41,8 @@ void check_after_read_index(Services& services, BasicLogin login, auth::AuthRevi
                                     done = std::move(done)](Status status) mutable {
     if (!status) return done(status.error());
     const auth::Store& store = services.replica.access().store();
-    if (store.is_enabled() && store.revision() == refused_at) return done(auth::wrong_password());
+    if (store.is_enabled() && store.revision() == refused_at)
+      return done(etcd_error::kWrongPassword());
     check_on_this_state(services, login, std::move(done));
   });
 }
@@ -76,7 +77,7 @@ void check_password(Services& services, const BasicLogin& login, LoggedIn done) 
   check_on_this_state(services, login,
                       [&services, login = login, at = services.replica.access().store().revision(),
                        done = std::move(done)](Result<auth::Identity> who) mutable {
-                        if (who || who.error() != auth::wrong_password()) {
+                        if (who || who.error() != etcd_error::kWrongPassword()) {
                           return done(std::move(who));
                         }
                         check_after_read_index(services, std::move(login), at, std::move(done));

@@ -30,8 +30,8 @@ struct BasicLogin {
 // Calls back with the user, or with an empty identity while authentication is off. A password that
 // was right before costs a digest, and `done` then runs at once. No log entry is written.
 //
-// The identity has the auth revision from before the check. So a call fails with old_revision() if
-// the password changes before the call takes effect.
+// The identity has the auth revision from before the check. So a call fails with
+// etcd_error::kOldAuthRevision() if the password changes before the call takes effect.
 void check_password(Services& services, const BasicLogin& login,
                     Callback<void(Result<auth::Identity>)> done);
 

@@ -99,7 +99,7 @@ void Operation::on_body(std::string_view bytes) {
     return refuse_body({400, "only PUT takes a body; put parameters in the URL"});
   }
   if (body_.size() + bytes.size() > context_.message_bytes_max) {
-    return refuse_body(problem_of(replica::too_large()));
+    return refuse_body(problem_of(etcd_error::kRequestTooLarge()));
   }
   body_ += bytes;
   input_.set(response_.exchange()->holder(), body_.size());
@@ -164,7 +164,8 @@ void Operation::log_in() {
   if (!basic_) return start();
   check_password(services(), *basic_,
                  [self = boost::intrusive_ptr<Operation>{this}](Result<auth::Identity> who) {
-                   if (!who && who.error() == auth::wrong_password()) self->count_wrong_password();
+                   if (!who && who.error() == etcd_error::kWrongPassword())
+                     self->count_wrong_password();
                    if (!self->is_waited_for()) return;
                    if (!who) return self->report(who.error());
                    if (!who->is_nobody()) {
@@ -184,12 +185,12 @@ void Operation::count_wrong_password() const {
   const metrics::GrpcMethod& counters = route_of("/auth/authenticate").counters;
   counters.started->add();
   counters.msg_received->add();
-  counters.handled(auth::wrong_password().code);
+  counters.handled(etcd_error::kWrongPassword().code);
   if (services().auditor == nullptr) return;
   services().auditor->refused(caller_, {.operation = "login",
                                         .user = basic_->name,
                                         .key = request_.key,
-                                        .error = auth::wrong_password().message});
+                                        .error = etcd_error::kWrongPassword().message});
 }
 
 // ---- Calls
@@ -211,7 +212,8 @@ void Operation::call(std::string_view path, std::string_view message,
 // effect, and this member knows the change by now. A signed token stays out of date.
 bool Operation::is_outdated_login(const Error& error) const {
   const bool is_unchecked = basic_ && caller_.password_user.is_nobody();
-  return error == auth::old_revision() || (is_unchecked && error == auth::user_empty());
+  return error == etcd_error::kOldAuthRevision() ||
+         (is_unchecked && error == etcd_error::kUserEmpty());
 }
 
 bool Operation::restarts_after(const Error& error) const {
@@ -224,7 +226,7 @@ void Operation::fail(const Error& error) {
     ++restarts_;
     return log_in();
   }
-  report(is_outdated_login(error) && !caller_.token.empty() ? auth::invalid_token() : error);
+  report(is_outdated_login(error) && !caller_.token.empty() ? etcd_error::kInvalidToken() : error);
 }
 
 net::ResponderPtr open_operation(Accepted&& accepted) {

@@ -14,38 +14,40 @@ namespace {
 
 // An error whose gRPC code gives the wrong status, or whose text does not say what to do.
 struct KnownError {
-  Error (*error)();
+  etcd_error::ServerError error;
   int status;
   std::string_view message;
 };
 
 constexpr std::array kKnownErrors{
-    KnownError{auth::user_empty, 401,
+    KnownError{etcd_error::kUserEmpty, 401,
                "authentication is on; log in with curl -u NAME:PASSWORD, or send a token"},
-    KnownError{auth::wrong_password, 401, "the user name or the password is wrong"},
-    KnownError{auth::invalid_token, 401,
+    KnownError{etcd_error::kWrongPassword, 401, "the user name or the password is wrong"},
+    KnownError{etcd_error::kInvalidToken, 401,
                "the token is not valid; get a new one from /v3/auth/authenticate"},
-    KnownError{auth::permission_denied, 403,
+    KnownError{etcd_error::kPermissionDenied, 403,
                "permission denied: no role of this user allows that for these keys"},
-    KnownError{auth::old_revision, 503, "users or roles changed during the request; try again"},
-    KnownError{auth::too_many_requests, 429, "the server has too many requests; try again later"},
-    KnownError{mvcc::compacted_error, 410,
+    KnownError{etcd_error::kOldAuthRevision, 503,
+               "users or roles changed during the request; try again"},
+    KnownError{etcd_error::kTooManyRequests, 429,
+               "the server has too many requests; try again later"},
+    KnownError{etcd_error::kCompacted, 410,
                "that revision has been compacted; start again with the current keys"},
-    KnownError{mvcc::future_revision_error, 400, "the store has not reached that revision"},
-    KnownError{mvcc::lease_not_found_error, 503,
+    KnownError{etcd_error::kFutureRevision, 400, "the store has not reached that revision"},
+    KnownError{etcd_error::kLeaseNotFound, 503,
                "the TTL expired before the value was stored; try again"},
-    KnownError{replica::too_large, 413,
+    KnownError{etcd_error::kRequestTooLarge, 413,
                "the key and the value are larger than the server's --max-request-bytes"},
-    KnownError{replica::no_space, 507,
+    KnownError{etcd_error::kNoSpace, 507,
                "the store has reached its quota; delete keys and compact, or raise "
                "--quota-backend-bytes"},
-    KnownError{replica::no_disk_space, 507, "the disk of the server's data directory is full"},
-    KnownError{replica::no_leader, 503, "this member has no leader; try another member"},
-    KnownError{replica::stopped, 503, "this member is stopping; try another member"},
-    KnownError{replica::proposal_dropped, 503, "the cluster has dropped the write; try again"},
-    KnownError{replica::leader_failed, 503,
+    KnownError{replica::kNoDiskSpace, 507, "the disk of the server's data directory is full"},
+    KnownError{etcd_error::kNoLeader, 503, "this member has no leader; try another member"},
+    KnownError{etcd_error::kStopped, 503, "this member is stopping; try another member"},
+    KnownError{replica::kProposalDropped, 503, "the cluster has dropped the write; try again"},
+    KnownError{etcd_error::kLeaderFailed, 503,
                "the leader failed during the request; read the key to see whether it was written"},
-    KnownError{replica::timed_out, 503,
+    KnownError{etcd_error::kTimedOut, 503,
                "the request timed out, perhaps because there is no leader; a write may still be "
                "applied, and a read with ?serializable needs no leader"},
 };

@@ -83,7 +83,7 @@ class KeyRead final : public Operation {
   }
 
   void send_value(Result<Decoded> value, std::int64_t mod_revision, const std::string& revision) {
-    if (!value && value.error() == too_many_requests()) return report(value.error());
+    if (!value && value.error() == etcd_error::kTooManyRequests()) return report(value.error());
     const std::string tag = etag_of(mod_revision);
     net::HeaderLines lines{{"etag", tag}, {"quorate-revision", revision}};
     if (!value) return response_.refuse(broken_object(value.error()), std::move(lines));

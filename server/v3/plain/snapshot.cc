@@ -119,7 +119,7 @@ class SnapshotDownload final : public Operation {
   }
 
   void report(const Error& error) override {
-    if (error != auth::permission_denied()) return Operation::report(error);
+    if (error != etcd_error::kPermissionDenied()) return Operation::report(error);
     response_.refuse({403, "permission denied: a snapshot needs the root role"});
   }
 

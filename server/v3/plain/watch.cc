@@ -42,13 +42,13 @@ struct EventText {
       // After check(), the service refuses a watch only if all watches have used up their memory.
       const bool is_compacted =
           number_field(response, WatchResponse::kCompactRevisionFieldNumber) != 0;
-      end = is_compacted ? mvcc::compacted_error() : too_many_requests();
+      end = is_compacted ? etcd_error::kCompacted() : etcd_error::kTooManyRequests();
     } else if (number_field(response, WatchResponse::kCreatedFieldNumber) != 0) {
       writer.ready(header_revision(response), text);
     } else if (bytes_field(response, WatchResponse::kEventsFieldNumber).empty()) {
       writer.progress(header_revision(response), text);
     } else if (is_place_compacted(writer.place(), compacted)) {
-      end = mvcc::compacted_error();
+      end = etcd_error::kCompacted();
     } else {
       writer.changes(response, text);
     }
@@ -93,7 +93,7 @@ class EventStream final : public Operation {
             stream_.write(std::move(events));
           });
     }
-    void finish() override { fail(replica::stopped()); }
+    void finish() override { fail(etcd_error::kStopped()); }
     void fail(const Error& error) override {
       if (!is_open()) return;
       const CallPtr self{this};
@@ -144,11 +144,11 @@ class EventStream final : public Operation {
     if (!permitted) return permitted.error();
     const mvcc::Store& store = services().replica.store();
     const EventId after = request_.after.value_or(EventId{store.revision().value(), 0});
-    if (after.revision > store.revision().value()) return mvcc::future_revision_error();
+    if (after.revision > store.revision().value()) return etcd_error::kFutureRevision();
     text_ = std::make_shared<EventText>(EventText{{after, request_.values}});
     if (start_revision() < store.compacted().value() ||
         is_place_compacted(after, store.compacted())) {
-      return mvcc::compacted_error();
+      return etcd_error::kCompacted();
     }
     return {};
   }

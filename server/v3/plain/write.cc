@@ -53,9 +53,9 @@ std::int64_t likeliest_tag(const Conditions& conditions) {
 // True if a write that ended with this error is never applied. "No space" is missing: etcd's
 // meaning of it allows a write that was applied.
 bool is_definite(const Error& error) {
-  return error == auth::permission_denied() || error == auth::old_revision() ||
-         error == auth::invalid_token() || error == auth::wrong_password() ||
-         error == replica::too_large() || error == too_many_requests();
+  return error == etcd_error::kPermissionDenied() || error == etcd_error::kOldAuthRevision() ||
+         error == etcd_error::kInvalidToken() || error == etcd_error::kWrongPassword() ||
+         error == etcd_error::kRequestTooLarge() || error == etcd_error::kTooManyRequests();
 }
 
 class Write final : public Operation {
@@ -67,7 +67,7 @@ class Write final : public Operation {
 
   void start() override {
     if (refusal_) return send_refusal();  // the login was too old for the revocation
-    if (is_too_large()) return response_.refuse(problem_of(replica::too_large()));
+    if (is_too_large()) return response_.refuse(problem_of(etcd_error::kRequestTooLarge()));
     if (request_.ttl_seconds > 0 && lease_ == 0) return grant_lease();
     if (!request_.conditions.is_empty()) return write_if(likeliest_tag(request_.conditions));
     call(is_put() ? "/kv/put" : "/kv/deleterange", write_message(),

@@ -21,7 +21,8 @@ Result<auth::Identity> caller_of(const Services& services, const CallContext& co
 Status check_login(const Services& services, const Call& call, const auth::Identity& login) {
   const auth::Store& store = services.replica.access().store();
   if (!auth::is_login_revoked(store, login, call.context().token)) return {};
-  return call.context().token.empty() ? auth::old_revision() : auth::invalid_token();
+  return call.context().token.empty() ? etcd_error::kOldAuthRevision()
+                                      : etcd_error::kInvalidToken();
 }
 
 bool permit(const Services& services, Call& call, auth::Action action) {
@@ -84,7 +85,7 @@ void LastingCaller::notify() {
 }
 
 bool LastingCaller::gets_grace(const Error& refusal) const {
-  return refusal == auth::permission_denied() &&
+  return refusal == etcd_error::kPermissionDenied() &&
          access().store().find_user(login_.username) != nullptr;
 }
 
@@ -119,7 +120,8 @@ auth::Identity LastingCaller::user() const {
 Status LastingCaller::check_user() {
   if (login_.is_nobody()) remember();
   const CallContext& context = call_.context();
-  if (login_.is_nobody()) return context.token.empty() ? auth::user_empty() : auth::invalid_token();
+  if (login_.is_nobody())
+    return context.token.empty() ? etcd_error::kUserEmpty() : etcd_error::kInvalidToken();
   // A certificate needs no password. A deleted user fails the check of its rights.
   const bool has_password = !context.token.empty() || !context.password_user.is_nobody();
   if (!has_password || access().store().find_user(login_.username) == nullptr) return {};

@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 
+#include "common/etcd_error.h"
 #include "common/wire.h"
 #include "proto/inspect.pb.h"
 #include "proto/rpc.pb.h"
@@ -48,7 +49,7 @@ Status check_learner(const Services& services, const Method& method, const CallC
   const bool expects_new_code =
       context.version == ClientVersion::since_3_6 && method.kind != MethodKind::bidi_stream;
   return Error{expects_new_code ? Code::failed_precondition : Code::unavailable,
-               "etcdserver: rpc not supported for learner"};
+               etcd_error::kNotForLearner.text()};
 }
 
 }  // namespace
@@ -57,7 +58,7 @@ Status admit(const Method& method, const Services& services, Call& call, std::st
   if (services.auditor != nullptr && call.is_open()) {
     call.audit = services.auditor->begin(method, call, message);
   }
-  if (services.is_stopped) return replica::stopped();
+  if (services.is_stopped) return etcd_error::kStopped();
   const CallContext& context = call.context();
   if (Status served = check_learner(services, method, context, message); !served) return served;
   if (context.version == ClientVersion::invalid) {
@@ -65,7 +66,7 @@ Status admit(const Method& method, const Services& services, Call& call, std::st
   }
   // A change of the leader takes a moment, and the call waits for its end.
   if (context.needs_leader && !services.has_leader() && !services.replica.node().expects_leader()) {
-    return replica::no_leader();
+    return etcd_error::kNoLeader();
   }
   if (services.phase != Phase::starting) return {};
   const bool may_close = services.has_root_password && !services.replica.access().is_on();
@@ -84,7 +85,7 @@ void dispatch(const Method& method, Services& services, const CallPtr& call,
   count_activity(services, method, call->context(), message);
   if (knows_caller(services, *call)) return method.handle(services, call, message);
   // Only a leader could tell this member of the token.
-  if (is_overview(method) && !services.has_leader()) return call->fail(replica::no_leader());
+  if (is_overview(method) && !services.has_leader()) return call->fail(etcd_error::kNoLeader());
   services.replica.reads().confirm(
       [&method, &services, call, message = std::string{message}](Status status) {
         if (!status) return call->fail(status.error());

@@ -28,7 +28,7 @@ class Offload {
   // may own objects of the loop.
   void run(Callback<Result<std::string>()> work, Callback<void(Result<std::string>)> done) {
     if (worker_ == nullptr) return done(work());
-    if (is_full()) return done(replica::too_many_requests());
+    if (is_full()) return done(etcd_error::kTooManyRequests());
     ++*waiting_;
     worker_->post([loop = loop_, waiting = waiting_, work = std::move(work),
                    done = std::move(done)]() mutable {

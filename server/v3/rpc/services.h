@@ -26,8 +26,6 @@ class Auditor;
 class Inspection;
 class SnapshotResponder;
 
-using replica::too_many_requests;
-
 // The text is that of Go's gRPC.
 [[nodiscard]] inline Error response_too_large(std::size_t bytes, std::size_t bytes_max) {
   return {Code::resource_exhausted, "grpc: trying to send message larger than max (" +

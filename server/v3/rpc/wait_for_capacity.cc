@@ -23,8 +23,8 @@ void wait_for_capacity(ResponseBudget& budget, const CallPtr& call, std::size_t 
         begin(std::move(share));
       },
       [call, effect] {
-        call->end(effect == CallEffect::applied ? replica::timed_out()
-                                                : replica::too_many_requests());
+        call->end(effect == CallEffect::applied ? etcd_error::kTimedOut()
+                                                : etcd_error::kTooManyRequests());
       });
   // The callback owns the place in the queue, so the place goes when the call ends.
   call->on_cancelled([place = std::move(place)] {});

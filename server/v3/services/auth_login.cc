@@ -51,7 +51,7 @@ class Login : public net::Counted<Login> {
     const std::string login = basic_login(request_.name(), request_.password());
     services_.v2_users.check_root(login, {}, [self = Ptr{this}, login](Result<bool> is_root) {
       if (!is_root) return self->call_->fail(is_root.error());
-      if (!*is_root) return self->call_->fail(auth::not_enabled());
+      if (!*is_root) return self->call_->fail(etcd_error::kAuthNotEnabled());
       etcdserverpb::AuthenticateResponse response;
       fill_header(self->services_.header(), *response.mutable_header());
       response.set_token(login);
@@ -63,7 +63,7 @@ class Login : public net::Counted<Login> {
     if (!fits) return call_->fail(fits.error());
     if (!*fits) {
       services_.log.info("invalid password", {{"user-name", request_.name()}});
-      return call_->fail(auth::wrong_password());
+      return call_->fail(etcd_error::kWrongPassword());
     }
     etcdserverpb::InternalAuthenticateRequest entry;
     entry.set_name(request_.name());

@@ -2,18 +2,11 @@
 
 #include <algorithm>
 
+#include "common/etcd_error.h"
 #include "server/v3/services/txn_overlap.h"
 
 namespace quorate::v3 {
 namespace {
-
-Error refuse(const char* text) {
-  return {Code::invalid_argument, std::string{"etcdserver: "} + text};
-}
-
-Error no_key() {
-  return refuse("key is not provided");
-}
 
 replica::PutView view_of(const etcdserverpb::PutRequest& put) {
   return {put.key(),     put.value(),        LeaseId{put.lease()},
@@ -35,15 +28,15 @@ Status check_op(const etcdserverpb::RequestOp& op, int ops_max) {
     case etcdserverpb::RequestOp::REQUEST_NOT_SET:
       break;
   }
-  return refuse("key not found");
+  return etcd_error::kKeyNotFound();
 }
 
 Status check_structure(const etcdserverpb::TxnRequest& request, int ops_max) {
   const int most =
       std::max({request.compare_size(), request.success_size(), request.failure_size()});
-  if (most > ops_max) return refuse("too many operations in txn request");
+  if (most > ops_max) return etcd_error::kTooManyOperations();
   for (const auto& compare : request.compare()) {
-    if (compare.key().empty()) return no_key();
+    if (compare.key().empty()) return etcd_error::kKeyNotProvided();
   }
   for (const auto* branch : {&request.success(), &request.failure()}) {
     for (const auto& op : *branch) {
@@ -73,29 +66,29 @@ bool has_key_order(const etcdserverpb::RangeRequest& request) {
 }  // namespace
 
 Status check(const etcdserverpb::RangeRequest& request) {
-  if (request.key().empty()) return no_key();
+  if (request.key().empty()) return etcd_error::kKeyNotProvided();
   // An unknown order is accepted, as in etcd before 3.6. An unknown target cannot be sorted by.
   if (!etcdserverpb::RangeRequest::SortTarget_IsValid(request.sort_target())) {
-    return refuse("invalid sort option");
+    return etcd_error::kInvalidSortOption();
   }
   return {};
 }
 
 Status check(const replica::PutView& request) {
-  if (request.key.empty()) return no_key();
-  if (request.ignore_value && !request.value.empty()) return refuse("value is provided");
-  if (request.ignore_lease && request.lease != LeaseId{}) return refuse("lease is provided");
+  if (request.key.empty()) return etcd_error::kKeyNotProvided();
+  if (request.ignore_value && !request.value.empty()) return etcd_error::kValueProvided();
+  if (request.ignore_lease && request.lease != LeaseId{}) return etcd_error::kLeaseProvided();
   return {};
 }
 
 Status check(const etcdserverpb::DeleteRangeRequest& request) {
-  if (request.key().empty()) return no_key();
+  if (request.key().empty()) return etcd_error::kKeyNotProvided();
   return {};
 }
 
 Status check(const etcdserverpb::TxnRequest& request, int ops_max) {
   if (Status status = check_structure(request, ops_max); !status) return status;
-  if (has_overlap(request)) return refuse("duplicate key given in txn request");
+  if (has_overlap(request)) return etcd_error::kDuplicateKey();
   return {};
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/etcd_error.h"
 #include "common/text/comma_list.h"
 #include "common/text/url.h"
 #include "common/text/utf8.h"
@@ -35,18 +36,14 @@ void fill_member(const membership::Member& member, etcdserverpb::Member& out) {
 using membership::Member;
 using MembersResult = Result<std::vector<Member>>;
 
-Error bad_urls() {
-  return {Code::invalid_argument, "etcdserver: given member URLs are invalid"};
-}
-
 // Sorts the URLs: they are stored in that order, and the member's id is computed from them.
 template <class Request>
 Result<std::vector<Url>> parse_peer_urls(const Request& request) {
-  if (request.peerurls().empty()) return bad_urls();
+  if (request.peerurls().empty()) return etcd_error::kBadMemberUrls();
   std::vector<Url> urls;
   for (const auto& text : request.peerurls()) {
     auto url = Url::parse(trimmed(text));
-    if (!url) return bad_urls();
+    if (!url) return etcd_error::kBadMemberUrls();
     urls.push_back(std::move(*url));
   }
   std::sort(urls.begin(), urls.end());

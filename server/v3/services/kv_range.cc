@@ -188,7 +188,7 @@ class UnaryRange final : public RangeResponder {
     if (bytes_ > budget.bytes_max() || awaited_ == most) {
       read_->cancel();
       return on_failed(bytes_ > budget.bytes_max() ? response_too_large(bytes_, budget.bytes_max())
-                                                   : too_many_requests());
+                                                   : etcd_error::kTooManyRequests());
     }
     reply_ = {};
     awaited_ = std::min(bytes * 2, most);
@@ -246,7 +246,7 @@ class StreamedRange final : public RangeResponder {
     if (!call_->is_backlogged()) return true;
     pause_.begin([this] {
       if (delays_compaction() && services_.replica.quota().is_pressing()) {
-        return call_->end(mvcc::compacted_error());
+        return call_->end(etcd_error::kCompacted());
       }
       if (pause_.is_stalled_for(services_.limits.response_timeout) ||
           (is_awaited() && pause_.is_stalled_for(services_.budget.timeout()))) {
@@ -282,7 +282,7 @@ class StreamedRange final : public RangeResponder {
     if (grow_share(share_, *call_, bytes)) return true;
     const std::size_t most = services_.budget.bytes_max();
     read_->cancel();
-    on_failed(bytes > most ? response_too_large(bytes, most) : too_many_requests());
+    on_failed(bytes > most ? response_too_large(bytes, most) : etcd_error::kTooManyRequests());
     return false;
   }
 

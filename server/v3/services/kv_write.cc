@@ -252,7 +252,7 @@ void kv_compact(Services& services, const CallPtr& call, std::string_view messag
   if (!parse_or_fail(message, *call, request)) return;
   const auto respond = [&services, call](const Command& command, Result<Applied> applied) {
     if (!applied) {
-      if (applied.error() != mvcc::compacted_error()) return call->fail(applied.error());
+      if (applied.error() != etcd_error::kCompacted()) return call->fail(applied.error());
       // A script must not fail because the default, which nobody asked for, has done its work.
       const Revision at{std::get<CompactionRequest>(command.request).revision()};
       const Revision by_default = services.replica.quota().default_compaction();

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "common/etcd_error.h"
 #include "common/text/hex.h"
 #include "common/version.h"
 #include "server/membership/downgrade.h"
@@ -50,15 +51,15 @@ Status check_only_quorate(const replica::Replica& replica) {
 Result<VersionChange> plan_downgrade(const replica::Replica& replica, const std::string& target) {
   const std::string& present = replica.cluster_version();
   if (present.empty()) {
-    return refuse(Code::unavailable, "cluster version not found during downgrade");
+    return etcd_error::kNoClusterVersion();
   }
   if (target != membership::allowed_downgrade(present) || minor_of(target) < kOldestMinor) {
-    return refuse(Code::invalid_argument, "invalid downgrade target version");
+    return etcd_error::kBadDowngradeTarget();
   }
   const bool is_under_way = replica.state().downgrade().is_enabled;
   const Status only_quorate = check_only_quorate(replica);
   if (is_under_way && !only_quorate) {
-    return refuse(Code::failed_precondition, "cluster has a downgrade job in progress");
+    return etcd_error::kDowngradeInProgress();
   }
   if (minor_of(target) > kOldestMinor) {
     return VersionChange{Downgrade{true, target}, only_quorate ? target : ""};
@@ -71,7 +72,7 @@ Result<VersionChange> plan_downgrade(const replica::Replica& replica, const std:
 // With etcds in the cluster the version stays as it is: some may have been replaced already.
 Result<VersionChange> plan_cancel(const replica::Replica& replica) {
   const Downgrade& downgrade = replica.state().downgrade();
-  if (!downgrade.is_enabled) return refuse(Code::failed_precondition, "no inflight downgrade job");
+  if (!downgrade.is_enabled) return etcd_error::kNoDowngrade();
   const Status only_quorate = check_only_quorate(replica);
   const int minor = minor_of(replica.cluster_version());
   if (minor <= kOldestMinor && !only_quorate) return only_quorate.error();

@@ -2,6 +2,7 @@
 
 #include <chrono>
 
+#include "common/etcd_error.h"
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/request.h"
 #include "server/v3/rpc/services.h"
@@ -84,7 +85,7 @@ void maintenance_status(Services& services, const CallPtr& call, std::string_vie
   response.set_raftterm(raft.term.value());
   response.set_raftappliedindex(raft.applied.value());
   response.set_islearner(self != nullptr && self->is_learner);
-  if (raft.leader == MemberId{}) response.add_errors("etcdserver: no leader");
+  if (raft.leader == MemberId{}) response.add_errors(etcd_error::kNoLeader.text());
   if (services.is_corrupt) response.add_errors(std::string{kCorrupt});
   if (services.maintenance.has_failed_read()) response.add_errors(std::string{kUnreadable});
   if (services.budget.is_starved()) response.add_errors(std::string{kStarved});

@@ -69,7 +69,7 @@ class SnapshotResponder final : public net::Counted<SnapshotResponder> {
     services_.v2_users.check_root(call_->context().token, call_->context().common_name,
                                   [call = call_](Result<bool> is_root) {
                                     if (!is_root) return call->end(is_root.error());
-                                    if (!*is_root) call->end(auth::permission_denied());
+                                    if (!*is_root) call->end(etcd_error::kPermissionDenied());
                                   });
   }
 
@@ -147,7 +147,7 @@ void maintenance_snapshot(Services& services, const CallPtr& call, std::string_v
   require_v2_root(services, call, [&services, call] {
     if (services.snapshots.size() >= kSnapshotsMax) {
       const auto stalled = std::ranges::find_if(services.snapshots, &SnapshotResponder::gives_way);
-      if (stalled == services.snapshots.end()) return call->fail(too_many_requests());
+      if (stalled == services.snapshots.end()) return call->fail(etcd_error::kTooManyRequests());
       (*stalled)->cut_off();
     }
     const boost::intrusive_ptr<SnapshotResponder> response{new SnapshotResponder{services, call}};

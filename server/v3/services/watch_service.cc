@@ -130,7 +130,7 @@ class Watching final : public net::Counted<Watching>,
         [self = boost::intrusive_ptr<Watching>{this}, id, start](const Status& status) {
           if (self->stream_ == nullptr || !self->stream_->is_ahead(id, start)) return;
           if (status) return self->stream_->end_ahead(id);
-          if (status.error() == replica::timed_out()) self->confirm_ahead(id, start);
+          if (status.error() == etcd_error::kTimedOut()) self->confirm_ahead(id, start);
         });
   }
 
@@ -156,7 +156,7 @@ class Watching final : public net::Counted<Watching>,
       has_cancelled_ = true;
       if (call_->audit != nullptr) call_->audit->watches(key, range_end, permitted);
       // The user may still have the right, and lack only a new login.
-      const bool may_resume = permitted.error() != auth::permission_denied() && is_grpc;
+      const bool may_resume = permitted.error() != etcd_error::kPermissionDenied() && is_grpc;
       return may_resume ? resumable(permitted.error()) : permitted.error();
     });
     grace_timer_.disarm();
@@ -167,7 +167,7 @@ class Watching final : public net::Counted<Watching>,
       // python-etcd3 notices only the end of the stream. Other clients keep their streams, because
       // they cannot resume their permitted watches after a compaction or with an expired token.
       call_->timers().arm(grace_timer_, kCancellationTime,
-                          [this] { stream_->fail(resumable(auth::permission_denied())); });
+                          [this] { stream_->fail(resumable(etcd_error::kPermissionDenied())); });
     }
   }
   // After this code, etcd's Go client logs in and resumes its watches.

@@ -247,7 +247,7 @@ void Backups::tick(replica::Replica& replica) {
   // The snapshot must hold every change that was acknowledged before now. A member that is cut off
   // would put today's date on old data, and push its earlier snapshots out of --backup-keep.
   replica.reads().confirm([this, &replica, trigger](const Status& confirmed) {
-    if (confirmed.error() == replica::stopped()) return;
+    if (confirmed.error() == etcd_error::kStopped()) return;
     if (!confirmed) {
       is_busy_ = false;
       return failed(

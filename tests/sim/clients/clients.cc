@@ -11,7 +11,7 @@ namespace {
 
 // True if, despite this error, the request may have taken effect or may still do so.
 bool leaves_open(const Error& error) {
-  return error.message == "etcdserver: request timed out" || error == replica::leader_failed() ||
+  return error.message == "etcdserver: request timed out" || error == etcd_error::kLeaderFailed() ||
          error.message == "etcdserver: server stopped";
 }
 

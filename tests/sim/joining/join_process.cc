@@ -74,7 +74,7 @@ void JoinProcess::call(MemberId to, Serve<T> serve, Respond<T> done) {
   const auto hear = [weak = weak_from_this(), waiting](const Result<T>& response) {
     if (!weak.expired() && *waiting) std::exchange(*waiting, nullptr)(response);
   };
-  world_.scheduler.after(machine_.timeout(), [hear] { hear(replica::timed_out()); });
+  world_.scheduler.after(machine_.timeout(), [hear] { hear(etcd_error::kTimedOut()); });
   const Respond<T> respond = [&world = world_, to, from = address_, hear](const Result<T>& said) {
     world.network.send(to, from, Network::Copies::one, [hear, said] { hear(said); });
   };
@@ -86,10 +86,10 @@ void JoinProcess::call(MemberId to, Serve<T> serve, Respond<T> done) {
 
 void JoinProcess::list() {
   const std::vector<MemberId> addresses = hooks_.addresses();
-  if (addresses.empty()) return take(joiner_.listed(replica::timed_out()));
+  if (addresses.empty()) return take(joiner_.listed(etcd_error::kTimedOut()));
   const Serve<MemberList> serve = [](ReplicaMember& member, const Respond<MemberList>& respond) {
     if (const Status admitted = admit_call(member); !admitted) return respond(admitted.error());
-    if (member.node()->leader() == MemberId{}) return respond(replica::no_leader());
+    if (member.node()->leader() == MemberId{}) return respond(etcd_error::kNoLeader());
     replica::Replica& replica = member.replica();
     replica.reads().confirm([&replica, respond](const Status& confirmed) {
       if (!confirmed) return respond(confirmed.error());

@@ -51,13 +51,13 @@ TEST_CASE("CVE-2026-33413: member list, alarms, leases and compaction check the 
   const Identity nobody;
   for (const Action action : {Action::show_status, Action::list_members, Action::list_alarms,
                               Action::grant_lease, Action::revoke_lease}) {
-    CHECK(a.may(nobody, action).error() == user_empty());
+    CHECK(a.may(nobody, action).error() == etcd_error::kUserEmpty());
     CHECK(a.may(world.as("u"), action).has_value());
   }
   for (const Action action :
        {Action::change_alarms, Action::change_members, Action::compact, Action::defragment,
         Action::downgrade, Action::hash, Action::move_leader, Action::snapshot}) {
-    CHECK(a.may(nobody, action).error() == user_empty());
+    CHECK(a.may(nobody, action).error() == etcd_error::kUserEmpty());
     CHECK(is_denied(a.may(world.as("u"), action)));
     CHECK(a.may(world.as("root"), action).has_value());
   }
@@ -67,7 +67,8 @@ TEST_CASE("CVE-2026-33413: member list, alarms, leases and compaction check the 
     CHECK_FALSE(a.lease_time_to_live(who, LeaseId{1}, Authorizer::Shows::keys).has_value());
     CHECK_FALSE(a.lease_list(who).has_value());
   }
-  CHECK(a.lease_time_to_live(nobody, LeaseId{1}, Authorizer::Shows::time).error() == user_empty());
+  CHECK(a.lease_time_to_live(nobody, LeaseId{1}, Authorizer::Shows::time).error() ==
+        etcd_error::kUserEmpty());
 }
 
 TEST_CASE("CVE-2026-33343: operations of nested transactions are checked to the full depth") {
@@ -85,7 +86,8 @@ TEST_CASE("CVE-2026-33343: operations of nested transactions are checked to the 
     CHECK(is_denied(world.txn(buried(range, depth))));
     CHECK(is_denied(world.txn(buried(erase, depth))));
     CHECK(is_denied(world.txn(buried(compare, depth))));
-    CHECK(world.authorizer.txn({}, buried(put_op("mine"), depth)).error() == user_empty());
+    CHECK(world.authorizer.txn({}, buried(put_op("mine"), depth)).error() ==
+          etcd_error::kUserEmpty());
   }
 }
 
@@ -120,7 +122,7 @@ TEST_CASE("GHSA-xg4h-6gfc-h4m8 (CVE-2026-73499): a watch from a key on needs the
   CHECK(is_denied(watch("", std::string(1, '\0'))));
   CHECK(is_denied(watch("", "")));
   CHECK(is_denied(watch("box", "")));
-  CHECK(world.authorizer.watch({}, {}, {}).error() == user_empty());
+  CHECK(world.authorizer.watch({}, {}, {}).error() == etcd_error::kUserEmpty());
 }
 
 TEST_CASE("CVE-2023-32082: a user sees the keys of a lease only if it may read them all") {
@@ -136,7 +138,7 @@ TEST_CASE("CVE-2018-16886: a certificate names no user over the gateway") {
   CHECK(*root == world.as("root"));
   const auto proxied = identify({{}, "root", Via::gateway}, world.store, world.tokens);
   CHECK(proxied->is_nobody());
-  CHECK(world.authorizer.may(*proxied, Action::change_auth).error() == user_empty());
+  CHECK(world.authorizer.may(*proxied, Action::change_auth).error() == etcd_error::kUserEmpty());
 }
 
 TEST_CASE("CVE-2021-28235: the logged and stored form of a login holds no password") {

@@ -45,12 +45,12 @@ TEST_CASE("while authentication is off everybody may do everything") {
 
 TEST_CASE("anonymous clients, old identities and unknown users may not touch keys") {
   const RangesWorld world;
-  CHECK(world.authorizer.range({}, "r", {}).error() == user_empty());
-  CHECK(world.authorizer.put({}, {"w", {}}).error() == user_empty());
+  CHECK(world.authorizer.range({}, "r", {}).error() == etcd_error::kUserEmpty());
+  CHECK(world.authorizer.put({}, {"w", {}}).error() == etcd_error::kUserEmpty());
   const Identity old{"u", world.store.revision().prev()};
-  CHECK(world.authorizer.range(old, "r", {}).error() == old_revision());
+  CHECK(world.authorizer.range(old, "r", {}).error() == etcd_error::kOldAuthRevision());
   const Identity old_root{"root", world.store.revision().prev()};
-  CHECK(world.authorizer.range(old_root, "r", {}).error() == old_revision());
+  CHECK(world.authorizer.range(old_root, "r", {}).error() == etcd_error::kOldAuthRevision());
   CHECK(is_denied(world.authorizer.range(world.as("nobody"), "r", {})));
   // The token comes from a member that is ahead of this one.
   CHECK(world.authorizer.range({"u", world.store.revision().next()}, "r", {}).has_value());
@@ -160,13 +160,13 @@ TEST_CASE("a call about a lease needs the permissions for the lease's keys") {
   const auto time = Authorizer::Shows::time;
   CHECK(a.lease_revoke(world.u(), LeaseId{1}).has_value());
   CHECK(is_denied(a.lease_revoke(world.as("other"), LeaseId{1})));
-  CHECK(a.lease_revoke({}, LeaseId{1}).error() == user_empty());
+  CHECK(a.lease_revoke({}, LeaseId{1}).error() == etcd_error::kUserEmpty());
   CHECK(a.lease_revoke({}, LeaseId{3}).has_value());  // no keys: nothing to protect when applied
-  CHECK(a.may({}, Action::revoke_lease).error() == user_empty());
+  CHECK(a.may({}, Action::revoke_lease).error() == etcd_error::kUserEmpty());
 
   CHECK(a.lease_keep_alive(world.u(), LeaseId{1}).has_value());
   CHECK(is_denied(a.lease_keep_alive(world.as("other"), LeaseId{1})));
-  CHECK(a.lease_keep_alive({}, LeaseId{3}).error() == user_empty());
+  CHECK(a.lease_keep_alive({}, LeaseId{3}).error() == etcd_error::kUserEmpty());
 
   CHECK(a.lease_time_to_live(world.u(), LeaseId{1}, time).has_value());
   CHECK(is_denied(a.lease_time_to_live(world.u(), LeaseId{1}, keys)));
@@ -243,8 +243,9 @@ TEST_CASE("only root may administer, whatever the revision of its identity") {
   const Identity old_root{"root", AuthRevision{1}};
   CHECK(world.authorizer.may(old_root, Action::change_auth).has_value());
   CHECK(is_denied(world.authorizer.may(world.u(), Action::change_auth)));
-  CHECK(world.authorizer.may({}, Action::change_auth).error() == user_empty());
-  CHECK(world.authorizer.may(world.as("nobody"), Action::change_auth).error() == user_not_found());
+  CHECK(world.authorizer.may({}, Action::change_auth).error() == etcd_error::kUserEmpty());
+  CHECK(world.authorizer.may(world.as("nobody"), Action::change_auth).error() ==
+        etcd_error::kUserNotFound());
 }
 
 TEST_CASE("every user with the role root counts as root") {
@@ -259,7 +260,7 @@ TEST_CASE("users may look at themselves and their roles") {
   CHECK(world.authorizer.user_get(world.u(), "u").has_value());
   CHECK(is_denied(world.authorizer.user_get(world.u(), "other")));
   CHECK(is_denied(world.authorizer.user_get(world.u(), "nobody")));
-  CHECK(world.authorizer.user_get({}, "u").error() == user_empty());
+  CHECK(world.authorizer.user_get({}, "u").error() == etcd_error::kUserEmpty());
   CHECK(world.authorizer.role_get(world.u(), "u").has_value());
   CHECK(is_denied(world.authorizer.role_get(world.u(), "other")));
   CHECK(is_denied(world.authorizer.role_get(world.u(), "nothing")));

@@ -25,8 +25,8 @@ TEST_CASE("a token names its user, with or without a scheme, and goes before a c
                                          "bearer " + token};
   for (const std::string& bad : invalid) {
     CAPTURE(bad);
-    CHECK(who({bad, {}, Via::grpc}).error() == invalid_token());
-    CHECK(who({bad, "root", Via::grpc}).error() == invalid_token());
+    CHECK(who({bad, {}, Via::grpc}).error() == etcd_error::kInvalidToken());
+    CHECK(who({bad, "root", Via::grpc}).error() == etcd_error::kInvalidToken());
   }
 }
 

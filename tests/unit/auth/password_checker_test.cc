@@ -111,10 +111,10 @@ TEST_CASE("checks beyond the limit get \"too many requests\" until some have fin
   world.check("a", "1");
   world.check("b", "2");
   world.check("c", "3");
-  CHECK(world.errors == std::vector<Error>{too_many_requests()});
+  CHECK(world.errors == std::vector<Error>{etcd_error::kTooManyRequests()});
   std::optional<Result<std::string>> hashed;
   world.checker->hash("p", [&](Result<std::string> hash) { hashed = std::move(hash); });
-  CHECK(hashed->error() == too_many_requests());
+  CHECK(hashed->error() == etcd_error::kTooManyRequests());
   world.worker.run();
   world.executor.run();
   world.check("c", "3");

@@ -66,9 +66,9 @@ std::vector<std::string> permissions(const StoreWorld& world, const std::string&
 
 TEST_CASE("enabling needs the user root, and that it has the role root") {
   StoreWorld world;
-  CHECK(world.enable().error() == root_user_missing());
+  CHECK(world.enable().error() == etcd_error::kRootUserMissing());
   REQUIRE(world.add_user("root").has_value());
-  CHECK(world.enable().error() == root_role_missing());
+  CHECK(world.enable().error() == etcd_error::kRootLacksRole());
   REQUIRE(world.grant_role("root", "root").has_value());  // although there is no such role
   CHECK(world.enable().has_value());
   CHECK(world.enable().has_value());
@@ -82,7 +82,7 @@ TEST_CASE("every change moves the revision on; enabling and repeated grants do n
   CHECK(revision_of(world) == 1);
   REQUIRE(world.add_user("root").has_value());
   CHECK(revision_of(world) == 2);
-  CHECK(world.add_user("root").error() == user_exists());
+  CHECK(world.add_user("root").error() == etcd_error::kUserExists());
   REQUIRE(world.grant_role("root", "root").has_value());
   REQUIRE(world.grant_role("root", "root").has_value());
   CHECK(revision_of(world) == 3);
@@ -107,19 +107,20 @@ TEST_CASE("refusals change nothing") {
   REQUIRE(world.add_role("r").has_value());
   const auto before = world.store.revision();
   (void)world.store.take_changes();
-  CHECK(named<pb::AuthUserAddRequest>(world, "").error() == user_empty());
-  CHECK(world.add_role("").error() == role_empty());
-  CHECK(world.add_role("r").error() == role_exists());
-  CHECK(world.grant_role("nobody", "r").error() == user_not_found());
-  CHECK(world.grant_role("u", "none").error() == role_not_found());
-  CHECK(revoke_role(world, "nobody", "r").error() == user_not_found());
-  CHECK(revoke_role(world, "u", "r").error() == role_not_granted());
-  CHECK(delete_user(world, "nobody").error() == user_not_found());
-  CHECK(delete_role(world, "none").error() == role_not_found());
-  CHECK(world.grant("none", kRead, "a").error() == role_not_found());
-  CHECK(revoke(world, "none", "a").error() == role_not_found());
-  CHECK(revoke(world, "r", "a").error() == permission_not_granted());
-  CHECK(named<pb::AuthUserChangePasswordRequest>(world, "nobody").error() == user_not_found());
+  CHECK(named<pb::AuthUserAddRequest>(world, "").error() == etcd_error::kUserEmpty());
+  CHECK(world.add_role("").error() == etcd_error::kRoleEmpty());
+  CHECK(world.add_role("r").error() == etcd_error::kRoleExists());
+  CHECK(world.grant_role("nobody", "r").error() == etcd_error::kUserNotFound());
+  CHECK(world.grant_role("u", "none").error() == etcd_error::kRoleNotFound());
+  CHECK(revoke_role(world, "nobody", "r").error() == etcd_error::kUserNotFound());
+  CHECK(revoke_role(world, "u", "r").error() == etcd_error::kRoleNotGranted());
+  CHECK(delete_user(world, "nobody").error() == etcd_error::kUserNotFound());
+  CHECK(delete_role(world, "none").error() == etcd_error::kRoleNotFound());
+  CHECK(world.grant("none", kRead, "a").error() == etcd_error::kRoleNotFound());
+  CHECK(revoke(world, "none", "a").error() == etcd_error::kRoleNotFound());
+  CHECK(revoke(world, "r", "a").error() == etcd_error::kPermissionNotGranted());
+  CHECK(named<pb::AuthUserChangePasswordRequest>(world, "nobody").error() ==
+        etcd_error::kUserNotFound());
   CHECK(world.store.revision() == before);
   CHECK(world.store.take_changes().empty());
 }
@@ -127,14 +128,14 @@ TEST_CASE("refusals change nothing") {
 TEST_CASE("a permission needs a range that holds a key (3.5)") {
   StoreWorld world;
   REQUIRE(world.add_role("r").has_value());
-  CHECK(world.grant("r", kRead, "").error() == invalid_management());
-  CHECK(world.grant("r", kRead, "", "b").error() == invalid_management());
-  CHECK(world.grant("r", kRead, "b", "b").error() == invalid_management());
-  CHECK(world.grant("r", kRead, "b", "a").error() == invalid_management());
+  CHECK(world.grant("r", kRead, "").error() == etcd_error::kInvalidAuthManagement());
+  CHECK(world.grant("r", kRead, "", "b").error() == etcd_error::kInvalidAuthManagement());
+  CHECK(world.grant("r", kRead, "b", "b").error() == etcd_error::kInvalidAuthManagement());
+  CHECK(world.grant("r", kRead, "b", "a").error() == etcd_error::kInvalidAuthManagement());
   CHECK(world.grant("r", kRead, "b", std::string(1, '\0')).has_value());
   pb::AuthRoleGrantPermissionRequest without;
   without.set_name("r");
-  CHECK(world.store.apply(without).error() == permission_not_given());
+  CHECK(world.store.apply(without).error() == etcd_error::kPermissionNotGiven());
 }
 
 TEST_CASE("permissions are sorted by key, then in the order of their grants") {
@@ -160,7 +161,7 @@ TEST_CASE("the role root shows its full permissions once it exists (3.6)") {
   StoreWorld world;
   pb::AuthRoleGetRequest request;
   request.set_role("root");
-  CHECK(world.store.respond(request).error() == role_not_found());
+  CHECK(world.store.respond(request).error() == etcd_error::kRoleNotFound());
   REQUIRE(world.add_role("root").has_value());
   REQUIRE(world.grant("root", kRead, "a").has_value());
   const auto response = world.store.respond(request);
@@ -174,10 +175,10 @@ TEST_CASE("while authentication is on, the user root keeps the role root") {
   StoreWorld world;
   world.set_up({});
   REQUIRE(world.add_role("root").has_value());
-  CHECK(delete_user(world, "root").error() == invalid_management());
-  CHECK(delete_role(world, "root").error() == invalid_management());
-  CHECK(revoke_role(world, "root", "root").error() == invalid_management());
-  CHECK(revoke_role(world, "root", "none").error() == role_not_granted());
+  CHECK(delete_user(world, "root").error() == etcd_error::kInvalidAuthManagement());
+  CHECK(delete_role(world, "root").error() == etcd_error::kInvalidAuthManagement());
+  CHECK(revoke_role(world, "root", "root").error() == etcd_error::kInvalidAuthManagement());
+  CHECK(revoke_role(world, "root", "none").error() == etcd_error::kRoleNotGranted());
   REQUIRE(world.disable().has_value());
   CHECK(revoke_role(world, "root", "root").has_value());
   CHECK(delete_role(world, "root").has_value());
@@ -190,7 +191,7 @@ TEST_CASE("deleting a role takes it from its users") {
   REQUIRE(world.authorizer.range(world.as("u"), "a", {}).has_value());
   REQUIRE(delete_role(world, "u").has_value());
   CHECK(world.store.find_user("u")->roles.empty());
-  CHECK(world.authorizer.range(world.as("u"), "a", {}).error() == permission_denied());
+  CHECK(world.authorizer.range(world.as("u"), "a", {}).error() == etcd_error::kPermissionDenied());
 }
 
 TEST_CASE("a new password or a deletion ends a user's tokens; disabling ends all tokens") {
@@ -233,9 +234,9 @@ TEST_CASE("an entry with the stored hash raises the auth revision, and ends no l
 TEST_CASE("the store decides which users can log in") {
   StoreWorld world;
   REQUIRE(world.add_user("u").has_value());
-  CHECK(world.store.password_hash_of("u").error() == not_enabled());
+  CHECK(world.store.password_hash_of("u").error() == etcd_error::kAuthNotEnabled());
   CHECK(world.store.authenticate({"u", {}, {}, {}}, Store::Waiting::client).error() ==
-        not_enabled());
+        etcd_error::kAuthNotEnabled());
   pb::AuthUserAddRequest certificate_only;
   certificate_only.set_name("np");
   certificate_only.set_password("ignored");
@@ -243,12 +244,12 @@ TEST_CASE("the store decides which users can log in") {
   REQUIRE(world.store.apply(certificate_only).has_value());
   world.set_up({});
   CHECK(*world.store.password_hash_of("u") == "hash of pw");
-  CHECK(world.store.password_hash_of("nobody").error() == wrong_password());
+  CHECK(world.store.password_hash_of("nobody").error() == etcd_error::kWrongPassword());
   CHECK(world.store.password_hash_of("np").error() == no_password_user());
   CHECK(world.store.authenticate({"nobody", {}, {}, {}}, Store::Waiting::client).error() ==
-        wrong_password());
+        etcd_error::kWrongPassword());
   CHECK(world.store.authenticate({"np", {}, {}, {}}, Store::Waiting::client).error() ==
-        wrong_password());
+        etcd_error::kWrongPassword());
 }
 
 TEST_CASE("a proposed hash is stored unchanged; an older entry's password is hashed here") {
@@ -294,7 +295,7 @@ TEST_CASE("lists are sorted") {
   get.set_name("a");
   CHECK(world.store.respond(get)->ShortDebugString() == R"(roles: "a" roles: "b")");
   get.set_name("nobody");
-  CHECK(world.store.respond(get).error() == user_not_found());
+  CHECK(world.store.respond(get).error() == etcd_error::kUserNotFound());
   CHECK(world.store.respond(pb::AuthStatusRequest{}).ShortDebugString() == "authRevision: 9");
 }
 

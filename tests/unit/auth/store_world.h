@@ -74,7 +74,7 @@ struct StoreWorld {
 };
 
 [[nodiscard]] inline bool is_denied(const Status& status) {
-  return !status && status.error() == permission_denied();
+  return !status && status.error() == etcd_error::kPermissionDenied();
 }
 
 inline constexpr PermissionType kRead = PermissionType::read;

@@ -202,7 +202,7 @@ TEST_CASE("a transaction with one refused operation changes nothing") {
   future.at = Revision{100};
   txn.success.emplace_back(future);
   const auto before = f.rows.size();
-  CHECK(txn_at_once(f.store, txn, f.rows).error().message == future_revision_error().message);
+  CHECK(txn_at_once(f.store, txn, f.rows).error().message == etcd_error::kFutureRevision().message);
   CHECK(f.rows.size() == before);
   CHECK(f.store.revision() == Revision{2});
 }
@@ -212,7 +212,7 @@ TEST_CASE("a put attaches its key to its lease and leaves the one before") {
   f.leases.granted = {7, 8};
   PutOp op = put_op("k", "v");
   op.lease = LeaseId{9};
-  CHECK(f.store.put(op, f.rows).error().message == lease_not_found_error().message);
+  CHECK(f.store.put(op, f.rows).error().message == etcd_error::kLeaseNotFound().message);
   op.lease = LeaseId{7};
   REQUIRE(is_ok(f.store.put(op, f.rows)));
   CHECK(f.leases.attached["k"] == 7);
@@ -229,7 +229,7 @@ TEST_CASE("a put that keeps the value of a missing key is refused") {
   StoreFixture f;
   PutOp op = put_op("k", "");
   op.keeps_value = true;
-  CHECK(f.store.put(op, f.rows).error().message == key_not_found_error().message);
+  CHECK(f.store.put(op, f.rows).error().message == etcd_error::kKeyNotFound().message);
 }
 
 TEST_CASE("a put that keeps a value gets an empty one if its transaction deleted the key") {
@@ -248,15 +248,16 @@ TEST_CASE("a put that keeps a value gets an empty one if its transaction deleted
 TEST_CASE("compaction is refused for the past and the future and forbids older reads") {
   StoreFixture f;
   for (int i = 0; i < 4; ++i) REQUIRE(is_ok(f.put("a", "x")));
-  CHECK(f.store.compact(Revision{6}).error().message == future_revision_error().message);
+  CHECK(f.store.compact(Revision{6}).error().message == etcd_error::kFutureRevision().message);
   CHECK(is_ok(f.store.compact(Revision{0})));
-  CHECK(f.store.compact(Revision{0}).error().message == compacted_error().message);
+  CHECK(f.store.compact(Revision{0}).error().message == etcd_error::kCompacted().message);
   CHECK(is_ok(f.store.compact(Revision{3})));
-  CHECK(f.store.compact(Revision{3}).error().message == compacted_error().message);
-  CHECK(f.store.read_revision(Revision{2}).error().message == compacted_error().message);
+  CHECK(f.store.compact(Revision{3}).error().message == etcd_error::kCompacted().message);
+  CHECK(f.store.read_revision(Revision{2}).error().message == etcd_error::kCompacted().message);
   CHECK(f.store.read_revision(Revision{3}).value() == Revision{3});
   CHECK(f.store.read_revision(Revision{0}).value() == Revision{5});
-  CHECK(f.store.read_revision(Revision{6}).error().message == future_revision_error().message);
+  CHECK(f.store.read_revision(Revision{6}).error().message ==
+        etcd_error::kFutureRevision().message);
 }
 
 TEST_CASE("a missing key compares as zero, but every comparison of its value fails") {

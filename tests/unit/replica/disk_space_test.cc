@@ -104,7 +104,7 @@ TEST_CASE("under compaction by size, a put waits for a full disk until the histo
 
     member.quota().set_history_spent(true);
     member.measure(0, -1);
-    CHECK(put->error() == no_disk_space().message);
+    CHECK(put->error() == kNoDiskSpace().message);
   }
 }
 

@@ -105,7 +105,7 @@ TEST_CASE("a snapshot with a corrupt record halts the member before it serves an
   }
   check_refused([](Restored& state) { state.applied = state.applied.prev(); });
   check_refused([](Restored& state) {
-    state.v2_store = [](v2store::Store& /*into*/) { return Status{corrupt()}; };
+    state.v2_store = [](v2store::Store& /*into*/) { return Status{etcd_error::kCorruptCluster()}; };
   });
 }
 

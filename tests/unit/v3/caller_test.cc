@@ -95,7 +95,7 @@ TEST_CASE("a token or a certificate identifies the caller") {
   const std::string token = world.token_of("u");
   CHECK(world.who(call_with({})).empty());
   CHECK(world.who(call_with(token)) == "u");
-  CHECK(world.who(call_with("nonsense")) == auth::invalid_token().message);
+  CHECK(world.who(call_with("nonsense")) == etcd_error::kInvalidToken().message);
   // A certificate names the user only if that is enabled, and never over the gateway
   // (CVE-2018-16886).
   CHECK(world.who(call_with({}, "root")).empty());
@@ -115,9 +115,9 @@ TEST_CASE("a call that is not permitted fails") {
     CHECK(is_permitted == !call->error.has_value());
     return call->error ? call->error->message : "none";
   };
-  CHECK(refusal({}) == auth::user_empty().message);
-  CHECK(refusal("nonsense") == auth::invalid_token().message);
-  CHECK(refusal(world.token_of("u")) == auth::permission_denied().message);
+  CHECK(refusal({}) == etcd_error::kUserEmpty().message);
+  CHECK(refusal("nonsense") == etcd_error::kInvalidToken().message);
+  CHECK(refusal(world.token_of("u")) == etcd_error::kPermissionDenied().message);
   CHECK(refusal(world.token_of("root")) == "none");
 }
 

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "common/etcd_error.h"
 #include "proto/v3election.pb.h"
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/request.h"
@@ -26,7 +27,7 @@ Error missing_leader_key() {
   return {Code::unknown, "\"leader\" field must be provided"};
 }
 Error no_leader_key() {
-  return {Code::unknown, "etcdserver: key is not provided"};
+  return {Code::unknown, etcd_error::kKeyNotProvided.text()};
 }
 
 void respond_to_campaign(Services& services, Call& call, const concurrency::LockCall& lock_call,

@@ -14,7 +14,7 @@ namespace {
 // The error with which this response cancels the watch, if any.
 std::optional<Error> end_of(const etcdserverpb::WatchResponse& response) {
   if (!response.canceled()) return std::nullopt;
-  if (response.compact_revision() != 0) return mvcc::compacted_error();
+  if (response.compact_revision() != 0) return etcd_error::kCompacted();
   return Error{Code::unknown, response.cancel_reason()};
 }
 

@@ -13,7 +13,7 @@ struct Services;
 // errors reach the caller with that code.
 [[nodiscard]] inline Error as_client_error(const Error& error) {
   // All waiting calls get this error unchanged.
-  const bool is_stopping = error == replica::stopped();
+  const bool is_stopping = error == etcd_error::kStopped();
   return is_stopping ? error : Error{Code::unknown, error.message};
 }
 

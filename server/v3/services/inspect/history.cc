@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/etcd_error.h"
 #include "common/wire.h"
 #include "proto/inspect.pb.h"
 #include "server/mvcc/key_changes.h"
@@ -116,7 +117,7 @@ void inspect_history(Services& services, const CallPtr& call, std::string_view m
   quoratepb::HistoryRequest request;
   if (!parse_or_fail(message, *call, request)) return;
   if (request.key().empty()) {
-    return call->fail({Code::invalid_argument, "etcdserver: key is not provided"});
+    return call->fail(etcd_error::kKeyNotProvided());
   }
   if (!not_negative(*call, "limit", request.limit())) return;
   if (!not_negative(*call, "before_revision", request.before_revision())) return;

@@ -38,7 +38,8 @@ class UsageRead final : public SlicedRead {
   void begin() override {
     // A caller without a login takes no place in the queue.
     if (const auto keys = readable_keys(request_.prefix()); !keys) return fail(keys.error());
-    if (inspection_.waiting_usages >= kWaitingUsagesMax) return fail(too_many_requests());
+    if (inspection_.waiting_usages >= kWaitingUsagesMax)
+      return fail(etcd_error::kTooManyRequests());
     ++inspection_.waiting_usages;
     inspection_.usage_gate.enter([this, self = shared_from_this()] {
       --inspection_.waiting_usages;

@@ -75,7 +75,7 @@ struct Guarded : HandMember {
 };
 
 std::string denied() {
-  return auth::permission_denied().message;
+  return etcd_error::kPermissionDenied().message;
 }
 
 }  // namespace
@@ -96,18 +96,18 @@ TEST_CASE("a write is checked against its user's permissions when it is applied"
   const auto second = member.propose_put(u, "mine");
   member.run();
   CHECK(first->error() == "ok");
-  CHECK(second->error() == auth::old_revision().message);
+  CHECK(second->error() == etcd_error::kOldAuthRevision().message);
   CHECK(member.put(member.as("u"), "mine") == denied());
 }
 
 TEST_CASE("a request without a user is refused before it enters the log") {
   Guarded member;
   const Index before = member.replica->raft_status().commit;
-  CHECK(member.put({}, "mine") == auth::user_empty().message);
-  CHECK(member.ask({}, pb::AuthDisableRequest{}) == auth::user_empty().message);
+  CHECK(member.put({}, "mine") == etcd_error::kUserEmpty().message);
+  CHECK(member.ask({}, pb::AuthDisableRequest{}) == etcd_error::kUserEmpty().message);
   pb::TxnRequest txn;
   txn.add_success()->mutable_request_put()->set_key("mine");
-  CHECK(member.ask({}, txn) == auth::user_empty().message);
+  CHECK(member.ask({}, txn) == etcd_error::kUserEmpty().message);
   CHECK(member.replica->raft_status().commit == before);
 }
 
@@ -167,7 +167,7 @@ TEST_CASE("a token is known by the entry that made it, and forgotten with its us
   removal.set_name("u");
   REQUIRE(member.ask(member.as("root"), removal) == "ok");
   CHECK_FALSE(member.tokens.check(token, {}).has_value());
-  CHECK(member.ask({}, login) == auth::wrong_password().message);
+  CHECK(member.ask({}, login) == etcd_error::kWrongPassword().message);
 }
 
 TEST_CASE("users, roles and the switch of authentication survive a restart") {
@@ -178,7 +178,7 @@ TEST_CASE("users, roles and the switch of authentication survive a restart") {
     CHECK(member.replica->access().store().revision() == revision);
     CHECK(member.put(member.as("u"), "mine") == "ok");
     CHECK(member.put(member.as("u"), "theirs") == denied());
-    CHECK(member.put({}, "mine") == auth::user_empty().message);
+    CHECK(member.put({}, "mine") == etcd_error::kUserEmpty().message);
   };
   // Restart from the backend, which holds everything by now.
   REQUIRE(member.backend.applied == member.replica->applied());

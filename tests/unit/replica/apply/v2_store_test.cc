@@ -245,7 +245,7 @@ TEST_CASE("with authentication on, v2 leaves as much of the disk as it takes") {
   CHECK(response_with_disk_space("/1/a", 90'000) == "set /1/a@4");
   (void)member.propose({}, etcdserverpb::AuthEnableRequest{});
   member.run();
-  CHECK(response_with_disk_space("/1/b", 90'000) == no_disk_space().message);
+  CHECK(response_with_disk_space("/1/b", 90'000) == kNoDiskSpace().message);
   CHECK(response_with_disk_space("/1/a", 90'000) == "set /1/a@5");  // it does not grow
   CHECK(response_with_disk_space("/1/b", 110'000) == "set /1/b@6");
 }

@@ -96,7 +96,7 @@ TEST_CASE("a member that has compacted something else is not compared") {
 TEST_CASE("after a member has skipped a compaction, the next check compares sums") {
   Comparing comparing;
   comparing.respond_with_hash(0, comparing.own.value, comparing.own.before);
-  comparing.member.peers.hasher[1].done(mvcc::compacted_error());
+  comparing.member.peers.hasher[1].done(etcd_error::kCompacted());
   comparing.member.compact(3);
   comparing.settle();
   comparing.pass(10);

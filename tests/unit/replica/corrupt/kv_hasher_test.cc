@@ -75,7 +75,7 @@ TEST_CASE("a compaction neither delays nor voids a hash or a sum") {
 TEST_CASE_FIXTURE(Hashing, "a member refuses a hash of rows that it has begun to drop") {
   compact_without_backend(9);
   const Found found = ask({HashKind::sum, Revision{9}, Revision{6}});
-  CHECK(found->value().error().message == mvcc::compacted_error().message);
+  CHECK(found->value().error().message == etcd_error::kCompacted().message);
 }
 
 TEST_CASE_FIXTURE(Hashing,
@@ -89,5 +89,5 @@ TEST_CASE_FIXTURE(Hashing,
   CHECK(next->value().value().at == Revision{10});
   CHECK_FALSE(far->has_value());
   member.tick(static_cast<int>(member.options.config.request_timeout_ticks));
-  CHECK(far->value().error().message == mvcc::future_revision_error().message);
+  CHECK(far->value().error().message == etcd_error::kFutureRevision().message);
 }

@@ -52,10 +52,13 @@ enum class ConnectFailure : std::uint8_t {
          failure == ConnectFailure::handshake;
 }
 
+enum class ErrorCause : std::uint8_t;  // common/error_cause.h
+
 struct Error {
   Code code = Code::unknown;
   std::string message;
   ConnectFailure connect_failure = ConnectFailure::none;  // never sent to another process
+  ErrorCause cause{};                                     // likewise
 
   friend bool operator==(const Error&, const Error&) = default;
 };

@@ -47,7 +47,7 @@ Failure usage_failure(Command& command, std::string text) {
 // The usage would push the suggestion off the screen.
 Failure flag_failure(Command& command, std::string text) {
   // For `diff --time`, the command's own flags are meant, and not the global --keepalive-time.
-  const std::string name = cli::unknown_flag_in(text);
+  const std::string& name = command.unknown_flag();
   const std::vector<Flag> own = command.own_flags();
   const bool is_own =
       std::ranges::any_of(own, [&](const Flag& flag) { return flag.name.ends_with('-' + name); });

@@ -183,6 +183,7 @@ std::optional<Flag> Command::find_flag(const std::string& form) const {
 Result<ParsedWords> Command::parse(const Words& words) {
   const Respelled line = respell(*this, words);
   wants_help_ = false;
+  unknown_flag_.clear();
   app_->make_parser();
   for (const std::string& word : line.words) {
     if (word.starts_with("--")) app_->make_option(word.substr(0, word.find('=')));
@@ -193,6 +194,7 @@ Result<ParsedWords> Command::parse(const Words& words) {
   } catch (const CLI::ParseError& error) {
     return Error{Code::invalid_argument, error.what()};
   }
+  unknown_flag_ = line.unknown_flag;
   if (!line.error.empty()) return Error{Code::invalid_argument, line.error};
   ParsedWords parsed{{}, line.separator, wants_help_};
   for (const std::string& word : top.remaining(true)) {

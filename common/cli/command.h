@@ -75,6 +75,8 @@ class Command {
 
   // Sets the flags among `words`, which follow the command's name. Reports the leftmost error.
   Result<ParsedWords> parse(const Words& words);
+  // The name, without dashes, of the flag that the last parse() has refused as unknown, if any.
+  [[nodiscard]] const std::string& unknown_flag() const { return unknown_flag_; }
 
  private:
   struct App;
@@ -82,6 +84,7 @@ class Command {
   About about_;
   Syntax syntax_;
   bool wants_help_ = false;
+  std::string unknown_flag_;
   std::shared_ptr<App> app_;  // shared with the parent's App
   std::vector<std::unique_ptr<Command>> owned_;
 };

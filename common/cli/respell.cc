@@ -63,6 +63,7 @@ struct Respeller {
     const std::string name = name_in(word);
     if (name.empty() || name[0] == '-') return "bad flag syntax: " + word;
     const auto flag = is_go ? find_go_flag(command, word) : command.find_flag("--" + name);
+    if (!flag) out.unknown_flag = name;
     if (!flag) return (is_go ? "flag provided but not defined: -" : "unknown flag: --") + name;
     const auto equals = word.find('=');
     const auto value = equals == kNone ? std::nullopt : std::optional{word.substr(equals + 1)};
@@ -78,7 +79,10 @@ struct Respeller {
       const std::string letter{letters[0]};
       const std::string_view rest = letters.substr(1);
       const auto flag = command.find_flag('-' + letter);
-      if (!flag) return fmt::format("unknown shorthand flag: '{}' in -{}", letter, letters);
+      if (!flag) {
+        out.unknown_flag = letters.substr(0, letters.find('='));  // as in -prefix
+        return fmt::format("unknown shorthand flag: '{}' in -{}", letter, letters);
+      }
       std::optional<std::string> value;
       if (!flag->is_bool() && !rest.empty()) value = rest;
       if (rest.size() > 1 && rest[0] == '=') value = rest.substr(1);

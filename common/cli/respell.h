@@ -28,6 +28,7 @@ struct Respelled {
   Words words;  // for the root command; after an error, those up to the error
   std::optional<std::size_t> separator;  // the number of arguments before "--", if present
   std::string error;                     // in Go's words: "unknown flag: --x"
+  std::string unknown_flag;              // the name in such an error, without dashes
 };
 // `words` are the flags and arguments of `command`.
 [[nodiscard]] Respelled respell(const Command& command, const Words& words);

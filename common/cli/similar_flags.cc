@@ -29,16 +29,6 @@ bool has_last_word(const std::string& typed, const std::string& name) {
 
 }  // namespace
 
-std::string unknown_flag_in(std::string_view error) {
-  for (const std::string_view start : {"unknown flag: --", "flag provided but not defined: -"}) {
-    if (error.starts_with(start)) return std::string{error.substr(start.size())};
-  }
-  // A long flag with only one dash: "unknown shorthand flag: 'p' in -prefix".
-  if (!error.starts_with("unknown shorthand flag: ")) return {};
-  error.remove_prefix(error.find(" in -") + std::string_view{" in -"}.size());
-  return std::string{error.substr(0, error.find('='))};
-}
-
 std::string suggest_flags(std::string_view name, const std::vector<Flag>& flags) {
   std::string typed{name};
   for (char& c : typed) {

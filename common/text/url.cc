@@ -4,10 +4,10 @@
 
 #include <fmt/format.h>
 
+#include "common/error_cause.h"
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 #include "common/text/hex_digit.h"
-#include "common/text/url_advice.h"
 #include "common/text/url_escape.h"
 
 namespace quorate {
@@ -95,13 +95,19 @@ Result<Url> Url::parse(std::string_view text) {
   const auto malformed = [&](const std::string& why) {
     return bad_url(fmt::format("parse {}: {}", go_quoted(checked), why));
   };
-  const auto refused = [&](std::string_view why) { return bad_url(go_quoted(text).append(why)); };
+  const auto refused = [&](ErrorCause cause, const char* why) {
+    return caused_by(cause, Code::invalid_argument, go_quoted(text) + why);
+  };
   if (std::ranges::any_of(checked, [](unsigned char c) { return c < ' ' || c == 0x7f; })) {
     return malformed("net/url: invalid control character in URL");
   }
   Url url;
   url.scheme_ = parts.scheme;
-  if (!url.is_unix() && !url.is_tls() && url.scheme_ != "http") return refused(kUrlLacksScheme);
+  if (!url.is_unix() && !url.is_tls() && url.scheme_ != "http") {
+    return refused(text.empty() ? ErrorCause::url_is_empty : ErrorCause::url_lacks_scheme,
+                   " does not begin with http://, https://, unix:// or unixs://; write a URL with "
+                   "its scheme, as in http://HOST:PORT");
+  }
 
   // "//", or "//user@", or nothing.
   const auto before_host = parts.authority.substr(0, parts.authority.find_last_of("/@") + 1);
@@ -118,8 +124,15 @@ Result<Url> Url::parse(std::string_view text) {
       spelled_path = url_escape(*path, kPlainInPath);
     }
   }
-  if (!url.is_unix() && !split_host_port(url.host_)) return refused(kUrlLacksPort);
-  if (!url.is_unix() && !url.path_.empty()) return refused(kUrlHasPath);
+  if (!url.is_unix() && !split_host_port(url.host_)) {
+    return refused(ErrorCause::url_lacks_port,
+                   " must name a host and a port; write HOST:PORT after the scheme, and an IPv6 "
+                   "address in brackets");
+  }
+  if (!url.is_unix() && !url.path_.empty()) {
+    return refused(ErrorCause::url_has_path,
+                   " has a path; remove everything after the port, also a final slash");
+  }
   url.text_ =
       fmt::format("{}:{}{}{}{}{}", url.scheme_, before_host, url_escape(*host, kPlainInHost),
                   spelled_path, parts.query, parts.fragment == "#" ? "" : parts.fragment);

@@ -1,5 +1,5 @@
 // Addresses to listen on and to advertise: http, https, unix and unixs, checked as etcd checks
-// them. url_advice.h has the errors for the common mistakes.
+// them. The errors for the common mistakes have an ErrorCause.
 #pragma once
 
 #include <compare>

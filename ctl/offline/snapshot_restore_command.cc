@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "common/error_cause.h"
 #include "common/fs/durable.h"
 #include "common/fs/scratch_directory.h"
 #include "common/json/writer.h"
@@ -41,8 +42,9 @@ Failure failed(const Error& error) {
 }
 
 // Scripts for etcdutl may look for its messages about a wrong or missing hash, so they follow ours.
-constexpr std::string_view kWrongHash = "expected sha256";
-constexpr std::string_view kMissingHash = "snapshot missing hash";
+std::string etcdutl_line(const Error& error) {
+  return error.cause == ErrorCause::snapshot_hash ? error.message + '\n' : "";
+}
 
 // A file whose first pages are corrupt is refused before the restore checks its hash.
 Failure failed_source(const Error& error, const std::string& argument,
@@ -52,8 +54,7 @@ Failure failed_source(const Error& error, const std::string& argument,
     return failed(error);
   }
   const auto file = datadir::SnapshotFile::open(argument, datadir::HashCheck::on);
-  if (file || !file.error().message.starts_with(kWrongHash)) return failed(error);
-  return {kExitError, error.message, file.error().message + '\n'};
+  return {kExitError, error.message, etcdutl_line(file.error())};
 }
 
 // Reports a wrong or missing hash as the other commands do.
@@ -62,9 +63,7 @@ Failure failed_file(const Error& error, const SnapshotSource& source,
   const bool may_be_of_hash = error.code == Code::data_loss && !options.skips_hash_check;
   const Status intact = may_be_of_hash ? source.check_hash() : Status{};
   if (intact || intact.error().code != Code::data_loss) return failed(source.named(error));
-  const bool is_of_etcdutl =
-      error.message.starts_with(kMissingHash) || error.message.starts_with(kWrongHash);
-  return {kExitError, intact.error().message, is_of_etcdutl ? error.message + '\n' : ""};
+  return {kExitError, intact.error().message, etcdutl_line(error)};
 }
 
 class SnapshotRestore final : public Command {

@@ -51,7 +51,7 @@ Status plan_from_bucket(const std::string& url, backup::Wanted wanted, const Sou
   const DownloadOptions download{*identities, kept.path(), is_cancelled, err};
   if (wanted.time) {
     wanted.place = bucket->place_time(wanted, download);
-    if (wanted.place.is_unknown) return backup::unknown_state(wanted.place, *wanted.time);
+    if (wanted.place.is_unknown) return backup::unknown_state(wanted.place, wanted);
   }
   return bucket->download(wanted, download, [&](const backup::Catalog& catalog) {
     return plan_from(catalog, wanted, state);

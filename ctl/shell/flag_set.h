@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "common/cli/command.h"
+#include "common/cli/similar_flags.h"
 
 namespace quorate::ctl {
 
@@ -27,6 +28,10 @@ class FlagSet {
   void add(const char* name, std::vector<std::string>& target, std::string help);
 
   Result<cli::ParsedWords> parse(const cli::Words& words) { return command_.parse(words); }
+  // After parse() has refused an unknown flag, a line that names the similar ones, if any.
+  [[nodiscard]] std::string similar_flags() const {
+    return cli::suggest_flags(command_.unknown_flag(), all());
+  }
   [[nodiscard]] std::vector<Flag> all() const { return command_.all_flags(); }
   [[nodiscard]] std::optional<Flag> find(const std::string& name) const {
     return command_.find_flag("--" + name);

@@ -8,7 +8,6 @@
 
 #include <fmt/format.h>
 
-#include "common/cli/similar_flags.h"
 #include "common/text/go_text.h"
 #include "ctl/shell/io/terminal.h"
 
@@ -154,10 +153,6 @@ std::vector<std::string> commands_meant_by(const cli::Command& above, const std:
     if (is_between_bars(words, word) && has_command(above, command)) commands.emplace_back(command);
   }
   return commands;
-}
-
-std::string similar_flags_line(const std::string& error, const std::vector<cli::Flag>& flags) {
-  return cli::suggest_flags(cli::unknown_flag_in(error), flags);
 }
 
 bool is_own_command(const cli::Command& command) {

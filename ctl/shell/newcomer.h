@@ -25,11 +25,6 @@ Status check_surplus_words(const cli::Command& command, const std::vector<std::s
 [[nodiscard]] std::vector<std::string> commands_meant_by(const cli::Command& above,
                                                          const std::string& word);
 
-// For an error of parse() about an unknown flag, a line that names the similar ones among `flags`.
-// Otherwise an empty string.
-[[nodiscard]] std::string similar_flags_line(const std::string& error,
-                                             const std::vector<cli::Flag>& flags);
-
 // True for a command of the top level that etcdctl lacks, so that no script expects etcdctl's
 // output. Requires: it has a parent.
 [[nodiscard]] bool is_own_command(const cli::Command& command);

@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include <utility>
 
+#include "common/error_cause.h"
 #include "common/fs/durable.h"
 #include "common/text/go_text.h"
 #include "server/backend/backend_copy.h"
@@ -89,15 +90,16 @@ Status BackendFile::try_rename(const std::string& successor, IfUnknown if_unknow
   const auto refusal = [](std::string reason) {
     return Error{Code::unavailable, std::move(reason)};
   };
+  const Error in_use = caused_by(ErrorCause::file_in_use, Code::unavailable, kFileInUse);
   auto next = std::make_shared<KeptFile>(Descriptor::open(successor, O_RDWR));
   if (next->descriptor() < 0 || !next->try_lock())
     return refusal(successor + ": " + go_errno(errno));
-  if (!file_->try_lock()) return refusal(kFileInUse);
+  if (!file_->try_lock()) return in_use;
   if (!is_durably_empty(path() + "-wal")) return refusal("the last checkpoint was incomplete");
   const KeptFile::Others others = file_->other_descriptors();
   if (others == KeptFile::Others::some ||
       (others == KeptFile::Others::unknown && if_unknown == IfUnknown::refuse)) {
-    return refusal(kFileInUse);
+    return in_use;
   }
   if (!rename_to_backend(successor, path())) {
     return refusal("renaming " + successor + ": " + go_errno(errno));

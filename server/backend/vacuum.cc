@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "common/error_cause.h"
 #include "common/sys/disk_space.h"
 #include "server/backend/lock_holders.h"
 #include "server/backend/sqlite/pointer_maps.h"
@@ -142,9 +143,9 @@ scheduling::Event Vacuum::install_copy(scheduling::Time slice_begun) {
   const std::int64_t old_bytes = file_.writer().checkpoint().size.allocated_bytes;
   const Status replaced = file_.try_replace(copy->path(), BackendFile::IfUnknown::refuse);
   if (!replaced) {
-    const std::string reason = replaced.error().message;
-    return lose_copy(reason, slice_begun,
-                     reason == kFileInUse ? Obstacle::other_program : Obstacle::failure);
+    const bool is_in_use = replaced.error().cause == ErrorCause::file_in_use;
+    return lose_copy(replaced.error().message, slice_begun,
+                     is_in_use ? Obstacle::other_program : Obstacle::failure);
   }
   if (copy->is_packed()) {
     file_.writer().mark_as_packed();

@@ -1,6 +1,6 @@
 #include "server/config/initial_cluster.h"
 
-#include "common/text/url_advice.h"
+#include "common/error_cause.h"
 
 namespace quorate::config {
 namespace {
@@ -53,9 +53,10 @@ Status check_first_start(const Config& config, const membership::ResolveUrl& res
   if (uses_discovery_service(config) && !joins) return {};  // the members are not known yet
   const auto cluster = membership::parse_initial_cluster(config.cluster.initial_cluster);
   if (!cluster) {
-    std::string why = cluster.error().message;
-    if (why.ends_with(kUrlLacksScheme)) {
-      if (why.starts_with(R"("")")) why = "a member has no URL";
+    const ErrorCause cause = cluster.error().cause;
+    std::string why =
+        cause == ErrorCause::url_is_empty ? "a member has no URL" : cluster.error().message;
+    if (cause == ErrorCause::url_is_empty || cause == ErrorCause::url_lacks_scheme) {
       why += ". Each member has the form NAME=URL";
     }
     return bad_cluster("--initial-cluster: " + why);

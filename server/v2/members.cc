@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/error_cause.h"
 #include "common/etcd_error.h"
 #include "common/json/reader.h"
 #include "common/json/scanner.h"
@@ -15,7 +16,6 @@
 #include "common/text/go_text.h"
 #include "common/text/hex.h"
 #include "common/text/url.h"
-#include "common/text/url_advice.h"
 #include "common/text/url_escape.h"
 #include "server/http/text_handler.h"
 #include "server/v2/body_call.h"
@@ -48,11 +48,12 @@ Error bad(std::string message) {
 // Returns the API's text for an error of Url::parse().
 Error api_error_for(std::string_view url, const Error& error) {
   const std::string text{url};
-  if (error.message.ends_with(kUrlHasPath)) return bad("URL must not contain a path: " + text);
-  if (error.message.ends_with(kUrlLacksPort)) {
+  if (error.cause == ErrorCause::url_has_path) return bad("URL must not contain a path: " + text);
+  if (error.cause == ErrorCause::url_lacks_port) {
     return bad("URL address does not have the form \"host:port\": " + text);
   }
-  if (!error.message.ends_with(kUrlLacksScheme)) return error;
+  if (error.cause != ErrorCause::url_lacks_scheme && error.cause != ErrorCause::url_is_empty)
+    return error;
   // A colon must follow something that could be a scheme, unlike the one in "10.0.0.1:2380".
   const std::string head = text.substr(0, text.find_first_of(":/?#"));
   const bool is_scheme =

@@ -17,7 +17,6 @@
 #include "ctl/offline/snapshot_rows.h"
 #include "ctl/offline/wanted_state.h"
 #include "proto/lease.pb.h"
-#include "server/backup/restore/archive_times.h"
 #include "server/backup/restore/archived_changes.h"
 #include "server/datadir/snapshot/read_bucket.h"
 #include "server/datadir/snapshot/unversioned_state.h"
@@ -26,14 +25,6 @@ namespace quorate::ctl::offline {
 namespace {
 
 using std::chrono::system_clock;
-
-// Names the command's own flag for a revision at the end of kRevisionAdvice.
-Error with_flag(Error error, const StateQuery& query) {
-  if (query.revision_flag.empty() || query.revision_flag == "ignore-gap") return error;
-  error.message.resize(error.message.rfind("--"));
-  error.message += "--" + query.revision_flag;
-  return error;
-}
 
 class StateReading {
  public:
@@ -45,7 +36,7 @@ class StateReading {
   Status read_folder();
 
  private:
-  Result<PlannedState> plan(const backup::Wanted& wanted);
+  Result<PlannedState> plan(backup::Wanted wanted);
   Status read_plan(const backup::RestorePlan& plan);
   Status read_later_snapshot(const Error& refusal);
   [[nodiscard]] Result<backup::Catalog> catalog() const;
@@ -103,29 +94,25 @@ Status StateReading::read_snapshot(const std::string& path, std::int64_t revisio
       [this](const replica::BucketChange& pair) { add_lease(pair.value.value_or("")); });
 }
 
-Result<PlannedState> StateReading::plan(const backup::Wanted& wanted) {
+Result<PlannedState> StateReading::plan(backup::Wanted wanted) {
+  // A reader of the past loses nothing by the later changes.
+  wanted.warns_of_later_changes = wanted.is_newest();
+  if (const std::string& flag = query_.revision_flag; flag.empty()) {
+    wanted.gap_advice.clear();
+  } else if (flag != "ignore-gap") {
+    wanted.revision_flag = flag;
+    wanted.gap_advice = "; --" + flag + " selects it";
+  }
   auto state =
       plan_state(options_.argument, wanted, options_.source, scan_.signal_catcher(), scan_.err());
-  if (!state) {
-    Error error = state.error();
-    if (error.message.ends_with(backup::kRevisionAdvice)) return with_flag(error, query_);
-    if (query_.revision_flag == "ignore-gap" || !error.message.ends_with(backup::kIgnoreGapAdvice))
-      return error;
-    error.message.resize(error.message.size() - backup::kIgnoreGapAdvice.size());
-    if (!query_.revision_flag.empty())
-      error.message += "; --" + query_.revision_flag + " selects it";
-    return error;
-  }
+  if (!state) return state;
   if (options_.must_be_certain && !state->plan.time_warning.empty()) {
     return Error{Code::failed_precondition,
                  fmt::format("the state at that time is unknown: {}. Find the revision with `log "
                              "--from-file`, and give it to --{}",
                              state->plan.time_warning, query_.revision_flag)};
   }
-  for (const std::string& warning : state->plan.warnings) {
-    // A reader of the past loses nothing by the later changes.
-    if (wanted.is_newest() || !warning.starts_with("later ")) scan_.warn(warning);
-  }
+  for (const std::string& warning : state->plan.warnings) scan_.warn(warning);
   return state;
 }
 

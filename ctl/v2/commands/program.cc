@@ -141,7 +141,7 @@ Outcome<> run_line(const Line& line, const Options& global, Invocation& invocati
     invocation.out << (is_group ? "Incorrect Usage. " : "Incorrect Usage: ") << error << "\n\n"
                    << command_help(command);
     Failure failure = plain_failure(kExitError, error);
-    const std::string unknown = cli::unknown_flag_in(parsed.error().message);
+    const std::string& unknown = command.unknown_flag();
     // Before the command, --time is more likely a shortened --timeout.
     const std::string similar = cli::suggest_flags(unknown, command.all_flags());
     const bool is_of_past = is_flag_of_past(unknown) && (unknown != "time" || similar.empty());

@@ -13,7 +13,6 @@
 #include "common/text/text_encoding.h"
 #include "ctl/shell/help.h"
 #include "ctl/shell/io/terminal.h"
-#include "ctl/shell/newcomer.h"
 #include "ctl/shell/text/go_literal.h"
 #include "ctl/shell/text/go_number.h"
 #include "ctl/shell/words.h"
@@ -232,7 +231,7 @@ Outcome<std::vector<std::string>> read_flags(FlagSet& flags, const char* usage, 
   if (parsed && !parsed->wants_help) return std::move(parsed->positionals);
   if (!parsed) {
     const std::string& why = parsed.error().message;
-    const std::string similar = similar_flags_line(why, flags.all());
+    const std::string similar = flags.similar_flags();
     if (line.source == TxnSource::file) {
       return Failure{kExitBadInput, why + "; put -- before a key or value that begins with -",
                      similar};

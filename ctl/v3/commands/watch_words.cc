@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "ctl/shell/newcomer.h"
 #include "ctl/shell/text/pattern.h"
 #include "ctl/shell/words.h"
 #include "ctl/v3/client/key_range.h"
@@ -96,7 +95,7 @@ Outcome<WatchLine> parse_watch(const std::string& text, std::vector<std::string>
   const auto parsed = set.parse(words);
   if (!parsed) {
     const std::string& why = parsed.error().message;
-    return Failure{kExitBadArgs, why, similar_flags_line(why, set.all())};
+    return Failure{kExitBadArgs, why, set.similar_flags()};
   }
   if (parsed->wants_help) return bad_args("pflag: help requested");
   if (!parsed->separator && parsed->positionals.empty() && variables.key.empty()) {

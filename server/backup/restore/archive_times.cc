@@ -280,9 +280,13 @@ std::string describe_readings(const TimePlace& place, Clock::Wall time) {
   return "the state of " + local_time(time) + cause + ": it may be " + place.readings;
 }
 
-Error unknown_state(const TimePlace& place, Clock::Wall time) {
-  const std::string_view advice = place.has_points ? ". Give one to --point" : kRevisionAdvice;
-  return {Code::failed_precondition, describe_readings(place, time) + std::string{advice}};
+std::string revision_advice(const Wanted& wanted) {
+  return ". Find the revision with `log --from-file`, and give it to --" + wanted.revision_flag;
+}
+
+Error unknown_state(const TimePlace& place, const Wanted& wanted) {
+  const std::string advice = place.has_points ? ". Give one to --point" : revision_advice(wanted);
+  return {Code::failed_precondition, describe_readings(place, *wanted.time) + advice};
 }
 
 Clock::Wall horizon_of(const Wanted& wanted) {

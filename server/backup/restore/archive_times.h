@@ -21,14 +21,13 @@ inline constexpr std::chrono::seconds kSmallStep{3};
 [[nodiscard]] TimePlace place_time(const History& history, const Wanted& wanted);
 
 // Ends the error about a time with several revisions.
-inline constexpr std::string_view kRevisionAdvice =
-    ". Find the revision with `log --from-file`, and give it to --revision";
+[[nodiscard]] std::string revision_advice(const Wanted& wanted);
 
 // For TimePlace::readings.
 [[nodiscard]] std::string revision_range(Revision first, Revision last);
 // Both require a place with readings.
 [[nodiscard]] std::string describe_readings(const TimePlace& place, Clock::Wall time);
-[[nodiscard]] Error unknown_state(const TimePlace& place, Clock::Wall time);
+[[nodiscard]] Error unknown_state(const TimePlace& place, const Wanted& wanted);
 
 // The times after the result are from a clock that was ahead. If the wanted time is in the future
 // itself, the reader's clock may be behind, and then no time counts as such.

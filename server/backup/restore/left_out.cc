@@ -105,14 +105,15 @@ void name_files(const RestorePlan& plan, const Catalog& catalog,
 
 }  // namespace
 
-std::vector<std::string> left_out_by(const RestorePlan& plan, const Catalog& catalog) {
+std::vector<std::string> left_out_by(const RestorePlan& plan, const Catalog& catalog,
+                                     const Wanted& wanted) {
   const std::vector<HistoryEnd> ends = history_ends(catalog);
   Point last = plan.end;
   for (const HistoryEnd& each : ends) {
     if (each.origin.history == plan.base.origin.history) last = each.point;
   }
   std::vector<std::string> warnings;
-  name_later_changes(plan, last, warnings);
+  if (wanted.warns_of_later_changes) name_later_changes(plan, last, warnings);
   name_other_histories(plan, catalog, last, ends, warnings);
   name_files(plan, catalog, warnings);
   return warnings;

@@ -9,6 +9,7 @@
 namespace quorate::backup {
 
 // A warning for later changes, for each newer history, and for each file that may be newer.
-[[nodiscard]] std::vector<std::string> left_out_by(const RestorePlan& plan, const Catalog& catalog);
+[[nodiscard]] std::vector<std::string> left_out_by(const RestorePlan& plan, const Catalog& catalog,
+                                                   const Wanted& wanted);
 
 }  // namespace quorate::backup

@@ -126,7 +126,7 @@ Result<std::vector<Reach>> reaches_of(const Catalog& catalog, const Wanted& want
     Wanted placed = wanted;
     if (wanted.time && !catalog.is_from_bucket) placed.place = place_time(history, wanted);
     if (placed.place.is_unknown) {
-      refusal = unknown_state(placed.place, *wanted.time);
+      refusal = unknown_state(placed.place, wanted);
       continue;
     }
     std::vector<Point> snapshots(history.snapshots.size());
@@ -195,7 +195,7 @@ Result<const Reach*> choose(const Catalog& catalog, std::vector<Reach>& reaches,
     Error error = ambiguous(catalog);
     if (!wanted.time) return error;
     error.message += "\nIf these are members of one cluster, a clock was wrong at that time";
-    error.message += kRevisionAdvice;
+    error.message += revision_advice(wanted);
     return error;
   }
   Reach& chosen = *std::ranges::max_element(reaches, {}, [](const Reach& each) {
@@ -205,7 +205,7 @@ Result<const Reach*> choose(const Catalog& catalog, std::vector<Reach>& reaches,
     if (!is_dated_later(chosen, other, wanted, kSmallStep)) continue;
     chosen.place.readings = revision_range(other.end.reached.revision, chosen.end.reached.revision);
     chosen.place.is_unknown = is_dated_later(chosen, other, wanted, kLongSilence);
-    if (chosen.place.is_unknown) return unknown_state(chosen.place, *wanted.time);
+    if (chosen.place.is_unknown) return unknown_state(chosen.place, wanted);
   }
   return &chosen;
 }
@@ -281,7 +281,7 @@ Result<RestorePlan> make_plan(const Catalog& catalog, const Reach& chosen,
     const std::string text = describe(wanted) + " cannot be restored: " + *loss +
                              ". The nearest earlier state is " + describe(plan.end);
     if (wanted.base) return Error{Code::out_of_range, text + ". Give all members another point"};
-    if (!wanted.ignores_gap) return Error{Code::out_of_range, text + std::string{kIgnoreGapAdvice}};
+    if (!wanted.ignores_gap) return Error{Code::out_of_range, text + wanted.gap_advice};
     plan.warnings.push_back(text);
   }
   if (wanted.time && !chosen.place.readings.empty()) {
@@ -402,7 +402,7 @@ Result<RestorePlan> plan_restore(const Catalog& catalog, const Wanted& wanted) {
   }
   auto plan = plan_within(std::move(selection), wanted);
   if (!plan) return plan;
-  for (std::string& each : left_out_by(*plan, catalog)) plan->warnings.push_back(std::move(each));
+  std::ranges::move(left_out_by(*plan, catalog, wanted), std::back_inserter(plan->warnings));
   return plan;
 }
 

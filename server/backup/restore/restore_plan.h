@@ -39,12 +39,13 @@ struct Wanted {
   Clock::Wall now = Clock::Wall::max();  // by the reader's clock
   // Of `time`. For a bucket, the caller must find it, because the catalog has only some objects.
   TimePlace place{};
+  // For messages, because commands differ in their flags.
+  std::string revision_flag = "revision";
+  std::string gap_advice = "; --ignore-gap restores it";  // ends the error about a lost state
+  bool warns_of_later_changes = true;
 
   [[nodiscard]] bool is_newest() const { return !revision && !time && !index; }
 };
-
-// Ends the error about a state that is lost.
-inline constexpr std::string_view kIgnoreGapAdvice = "; --ignore-gap restores it";
 
 struct RestorePlan {
   SnapshotInfo base;

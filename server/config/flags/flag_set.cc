@@ -57,8 +57,8 @@ void FlagSet::parse(const cli::Words& words) {
   if (command_.find_flag("--help")->was_given) throw help_response(*this, command_.about().use);
   if (!parsed) {
     ConfigError error{kExitSyntax, parsed.error().message};
-    const std::string unknown = cli::unknown_flag_in(parsed.error().message);
-    error.err = parsed.error().message + "\n" + cli::suggest_flags(unknown, command_.all_flags()) +
+    error.err = parsed.error().message + "\n" +
+                cli::suggest_flags(command_.unknown_flag(), command_.all_flags()) +
                 usage_text(command_.about().use);
     throw error;
   }

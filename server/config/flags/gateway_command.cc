@@ -105,7 +105,7 @@ std::optional<GatewayConfig> read_gateway_command(const std::vector<std::string>
   const auto parsed = command->parse({args.begin() + 2, args.end()});
   if (!parsed) {
     const std::string& why = parsed.error().message;
-    const std::string similar = cli::suggest_flags(cli::unknown_flag_in(why), command->all_flags());
+    const std::string similar = cli::suggest_flags(command->unknown_flag(), command->all_flags());
     if (similar.empty()) refuse_words(why);
     refuse(fmt::format("{}. {}", why, trimmed(similar)));
   }

@@ -9,6 +9,7 @@
 
 #include "common/boltfile/trailer.h"
 #include "common/ensure.h"
+#include "common/error_cause.h"
 #include "common/fs/held_directory.h"
 #include "common/fs/read_buffer.h"
 #include "common/text/go_text.h"
@@ -46,7 +47,8 @@ Result<SnapshotFile> SnapshotFile::open(const std::filesystem::path& path, HashC
   if (const Status looked = out.look(); !looked) return looked.error();
   if (const Status locked = out.lock(); !locked) return locked.error();
   if (check == HashCheck::on && !boltfile::has_trailer(out.seen_.bytes)) {
-    return Error{Code::data_loss, "snapshot missing hash but --skip-hash-check=false"};
+    return caused_by(ErrorCause::snapshot_hash, Code::data_loss,
+                     "snapshot missing hash but --skip-hash-check=false");
   }
   auto file = boltfile::File::open(path);
   if (!file && file.error().code != Code::data_loss) return file.error();
@@ -111,8 +113,8 @@ Status SnapshotFile::check_hash(const std::stop_token& stop) const {
   const auto computed = hash.finish();
   if (stored == computed) return {};
   if (const Status unchanged = check_unchanged(); !unchanged) return unchanged;
-  return Error{Code::data_loss,
-               "expected sha256 " + go_bytes(stored) + ", got " + go_bytes(computed)};
+  return caused_by(ErrorCause::snapshot_hash, Code::data_loss,
+                   "expected sha256 " + go_bytes(stored) + ", got " + go_bytes(computed));
 }
 
 bool SnapshotFile::has_hash() const {

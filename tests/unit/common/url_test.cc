@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "common/text/url_advice.h"
+#include "common/error_cause.h"
 
 using namespace quorate;
 
@@ -29,15 +29,16 @@ TEST_CASE("the error for a URL names its fault") {
         "parse \"http://a\\x01:1\": net/url: invalid control character in URL");
   for (const char* text : {"http://127.0.0.1", "http://[::1]", "http://a:1:2", "http:/x",
                            "http://::1:2379", "http:foo"}) {
-    CHECK_MESSAGE(error_of(text).ends_with(kUrlLacksPort), text);
+    CHECK_MESSAGE(Url::parse(text).error().cause == ErrorCause::url_lacks_port, text);
   }
   for (const char* text : {"127.0.0.1:2379", "1http://x:1", ":1", "ftp://127.0.0.1:1", "localhost",
-                           "a/b:c", "foo:bar", "*", "//h:1", ""}) {
-    CHECK_MESSAGE(error_of(text).ends_with(kUrlLacksScheme), text);
+                           "a/b:c", "foo:bar", "*", "//h:1"}) {
+    CHECK_MESSAGE(Url::parse(text).error().cause == ErrorCause::url_lacks_scheme, text);
   }
   for (const char* text : {"http://127.0.0.1:2379/", "http://127.0.0.1:2379/a"}) {
-    CHECK_MESSAGE(error_of(text).ends_with(kUrlHasPath), text);
+    CHECK_MESSAGE(Url::parse(text).error().cause == ErrorCause::url_has_path, text);
   }
+  CHECK(Url::parse("").error().cause == ErrorCause::url_is_empty);
   CHECK(error_of("http://a,b:1").starts_with("\"http://a\" must name a host and a port"));
 }
 

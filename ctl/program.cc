@@ -99,7 +99,7 @@ bool ends_before_value(Command& root, const std::vector<std::string>& words, boo
 // with a digit or fills 16 columns, which tells it from -d.
 std::vector<std::string> with_lease_id_last(const Command& command,
                                             std::vector<std::string> words) {
-  if (command.about().use.find("<leaseID>") == std::string::npos) return words;
+  if (command.about().first_argument != cli::Argument::lease_id) return words;
   std::vector<std::string> ids;
   for (auto word = words.begin(); word != words.end() && *word != "--";) {
     const bool has_dash = word->starts_with('-');

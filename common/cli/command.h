@@ -23,6 +23,9 @@ enum class Syntax : std::uint8_t {
   flag,   // -name is the same as --name; the first argument ends the flags
 };
 
+// A kind of argument that is prepared before its command runs.
+enum class Argument : std::uint8_t { other, path, lease_id };
+
 // A command's help texts. `use` begins with its name: "get [options] <key> [range_end]".
 struct About {
   std::string use{};
@@ -30,6 +33,7 @@ struct About {
   std::string description{};  // for the command's own page
   std::string examples{};     // indented by two blanks
   std::string group{};        // the heading under which its parent's page lists it
+  Argument first_argument = Argument::other;
 };
 
 struct Flag {

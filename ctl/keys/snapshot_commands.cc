@@ -50,7 +50,8 @@ class SnapshotLs final : public Command {
                  .examples = "  quoratectl snapshot ls backup.db\n"
                              "  quoratectl snapshot ls backup.db app/\n"
                              "  quoratectl snapshot ls /backups/quorate",
-                 .group = Group::none}},
+                 .group = Group::none,
+                 .first_argument = cli::Argument::path}},
         output_{output} {
     options_.source.add_to(flags());
   }
@@ -121,7 +122,8 @@ class SnapshotGet final : public Command {
                      "  quoratectl snapshot get backup.db foo --print-value-only\n"
                      "  quoratectl snapshot get backup.db logo --raw >logo.png\n"
                      "  quoratectl snapshot get /backups/quorate foo --time '2026-12-24 14:05'",
-                 .group = Group::none}},
+                 .group = Group::none,
+                 .first_argument = cli::Argument::path}},
         output_{output} {
     flags().add("prefix", is_prefix_, "show all keys that begin with <key>");
     flags().add("print-value-only", is_value_only_, "print only the values");

@@ -126,7 +126,8 @@ class HashKv final : public Command {
                  .description = "Prints a hash of the keys' history in a snapshot file. It equals "
                                 "what `etcdctl endpoint hashkv` prints for the\nsame revision.",
                  .examples = "",
-                 .group = Group::utility}},
+                 .group = Group::utility,
+                 .first_argument = cli::Argument::path}},
         output_{output} {
     flags().add("rev", revision_, "hash the history up to this revision; 0 = all of it");
     source_.add_to(flags());

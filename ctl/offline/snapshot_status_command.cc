@@ -74,7 +74,8 @@ class SnapshotStatusCommand final : public Command {
                                 "and size. Fails if the file is\n"
                                 "corrupt. Accepts the same sources as restore. Needs no server.",
                  .examples = "  quoratectl snapshot status backup.db -w table",
-                 .group = Group::none}},
+                 .group = Group::none,
+                 .first_argument = cli::Argument::path}},
         output_{output} {
     source_.add_to(flags());
   }

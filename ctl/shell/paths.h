@@ -16,7 +16,7 @@ namespace quorate::ctl {
 // Applies meant_path() of common/text/typed_path.h. Warns of syntax that no shell has expanded.
 [[nodiscard]] std::string settle_path(const std::string& typed, const Invocation& invocation);
 
-// Applies settle_path() to the path flags that were given and to the argument <filename>. Fails if
+// Applies settle_path() to the path flags that were given and to a path argument. Fails if
 // a path flag has taken the next flag as its value.
 Outcome<> settle_paths(Command& command, std::vector<std::string>& args,
                        const Invocation& invocation);

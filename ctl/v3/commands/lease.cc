@@ -126,7 +126,8 @@ class LeaseRevoke final : public ClientCommand {
                        .examples =
                            "  quoratectl lease revoke 32695410dcc0ca06\n"
                            "  quoratectl lease list -l | grep ' jobs/' | quoratectl lease revoke -",
-                       .group = Group::none}} {}
+                       .group = Group::none,
+                       .first_argument = cli::Argument::lease_id}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (args.empty()) return wrong_args();
@@ -150,7 +151,8 @@ class LeaseTimeToLive final : public ClientCommand {
                        .description = "",
                        .examples = "  quoratectl lease timetolive 32695410dcc0ca06\n"
                                    "  quoratectl lease timetolive 32695410dcc0ca06 --keys",
-                       .group = Group::none}} {
+                       .group = Group::none,
+                       .first_argument = cli::Argument::lease_id}} {
     flags().add("keys", has_keys_, "also show the keys attached to the lease");
   }
 

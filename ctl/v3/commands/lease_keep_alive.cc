@@ -31,7 +31,8 @@ class LeaseKeepAlive final : public ClientCommand {
                                       "does not respond for a whole TTL.",
                        .examples = "  quoratectl lease keep-alive 32695410dcc0ca06\n"
                                    "  quoratectl lease keep-alive 32695410dcc0ca06 --once",
-                       .group = Group::none}} {
+                       .group = Group::none,
+                       .first_argument = cli::Argument::lease_id}} {
     flags().add("once", is_once_, "renew the lease once and exit");
   }
 

@@ -400,7 +400,8 @@ class SnapshotSave final : public ClientCommand {
                          "  quoratectl snapshot save --compress backup.db.zst\n"
                          "  quoratectl snapshot save s3://backups/manual/ --recipients public.txt\n"
                          "  quoratectl --endpoints=10.0.0.1:2379 snapshot save backup.db",
-             .group = Group::none}} {
+             .group = Group::none,
+             .first_argument = cli::Argument::path}} {
     flags().add("compress", compresses_, "Compress the snapshot with zstd");
     flags().add("consistency", consistency_,
                 "l (linearizable: confirmed by a quorum) or s (serializable: a stale snapshot of "

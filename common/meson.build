@@ -51,6 +51,7 @@ common_lib = static_library(
   'log/rotating_file.cc',
   'sys/service_lookup.cc',
   'shared_bytes.cc',
+  'text/spelling.cc',
   'stop_process.cc',
   'text/text_encoding.cc',
   'sys/call_filter.cc',

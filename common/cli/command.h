@@ -93,7 +93,4 @@ class Command {
   std::vector<std::unique_ptr<Command>> owned_;
 };
 
-// The Levenshtein distance, by which a misspelled name finds the right one.
-[[nodiscard]] std::size_t edit_distance(std::string_view a, std::string_view b);
-
 }  // namespace quorate::cli

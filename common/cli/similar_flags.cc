@@ -4,6 +4,8 @@
 #include <cctype>
 #include <map>
 
+#include "common/text/spelling.h"
+
 namespace quorate::cli {
 namespace {
 
@@ -13,13 +15,6 @@ constexpr std::size_t kWordLettersMin = 3;  // shorter words, such as "to", fit 
 // The names are in lower case, with a dash between words.
 bool begins_a_word(const std::string& part, const std::string& name) {
   return part.size() >= kWordLettersMin && ('-' + name).find('-' + part) != std::string::npos;
-}
-
-// An exchange of two neighbouring letters is one slip, but two edits.
-bool is_misspelling(const std::string& typed, const std::string& name) {
-  const std::size_t edits = edit_distance(typed, name);
-  return edits <= std::min<std::size_t>(2, name.size() / 4) ||
-         (edits == 2 && std::ranges::is_permutation(typed, name));
 }
 
 // For "to-rev" and "from-revision": the last word of `typed` begins a word of `name`.
@@ -42,7 +37,7 @@ std::string suggest_flags(std::string_view name, const std::vector<Flag>& flags)
     if (own.size() == 1) continue;
     if (own == typed) {
       ranked[0].push_back(own);
-    } else if (is_misspelling(typed, own) || own.ends_with('-' + typed) ||
+    } else if (count_typos(typed, own) || own.ends_with('-' + typed) ||
                (begins_a_word(typed, own) && own.starts_with(typed))) {
       ranked[1].push_back(own);
     } else if (begins_a_word(typed, own) || begins_a_word(own, typed)) {

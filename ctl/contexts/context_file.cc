@@ -21,6 +21,7 @@
 #include "common/fs/descriptor.h"
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
+#include "common/text/spelling.h"
 #include "common/text/text_encoding.h"
 #include "ctl/shell/io/input_file.h"
 #include "ctl/shell/io/part_file.h"
@@ -85,7 +86,7 @@ std::string unknown_setting(const std::string& key) {
   }
   std::vector<std::string> names;
   for (const Setting& setting : all_settings()) {
-    if (key == setting.v2_name || cli::edit_distance(key, setting.name) <= 2) {
+    if (key == setting.v2_name || count_typos(key, setting.name)) {
       return fmt::format("unknown setting {}. Did you mean {}?", key, setting.name);
     }
     names.emplace_back(setting.name);

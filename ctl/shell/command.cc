@@ -6,6 +6,7 @@
 
 #include "common/cli/respell.h"
 #include "common/text/go_text.h"
+#include "common/text/spelling.h"
 #include "ctl/shell/help.h"
 #include "ctl/shell/invocation.h"
 #include "ctl/shell/newcomer.h"
@@ -33,9 +34,8 @@ std::string suggestions(const cli::Command& above, std::string typed) {
   for (const cli::Command* child : above.children()) {
     const std::string& name = child->name();
     const bool is_later = needs_full_name(*child);
-    const std::size_t limit =
-        is_later ? std::min(kDistanceMax, (name.size() - 1) / 2) : kDistanceMax;
-    const bool is_near = cli::edit_distance(typed, name) <= limit || name.starts_with(typed);
+    const bool is_near = name.starts_with(typed) || count_typos(typed, name) ||
+                         (!is_later && edit_distance(typed, name) <= kDistanceMax);
     if (is_near && name != "help") (is_later ? later : out) += '\t' + name + '\n';
   }
   if (out.empty()) out = later;

@@ -23,7 +23,6 @@ config_lib = static_library(
   'load/unread_settings.cc',
   'machine.cc',
   'password_file.cc',
-  'flags/nearest.cc',
   'flags/no_effect.cc',
   'flags/secrets.cc',
   'srv_records.cc',

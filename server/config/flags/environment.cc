@@ -3,14 +3,15 @@
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_replace.h>
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
+#include "common/text/spelling.h"
 #include "common/text/typed_path.h"
 #include "server/config/config_error.h"
-#include "server/config/flags/nearest.h"
 #include "server/config/flags/secrets.h"
 
 namespace quorate::config {
@@ -41,14 +42,14 @@ void warn_of_unknown_variable(const FlagSet& flags, const std::string& entry, co
   if (!bare.starts_with("etcd")) return;
   if (bare == "etcdrootpassword") return;  // ignored_protection.cc reports it
   const bool has_prefix = variable.starts_with(kPrefix);
-  Nearest nearest;
+  std::map<std::size_t, std::string> by_typos;
   for (const auto& [name, flag] : flags.names()) {
-    const bool is_candidate = has_prefix || bare == "etcd" + bare_name(name);
-    if (is_candidate) nearest.offer(bare.substr(4), name, variable_name(name));
+    const auto typos = count_typos(bare.substr(4), name);
+    if (typos && (has_prefix || *typos == 0)) by_typos.emplace(*typos, variable_name(name));
   }
-  if (!nearest.suggestion().empty()) {
-    log.warn("unrecognized environment variable",
-             {{"environment-variable", loggable(entry)}, {"did-you-mean", nearest.suggestion()}});
+  if (!by_typos.empty()) {
+    log.warn("unrecognized environment variable", {{"environment-variable", loggable(entry)},
+                                                   {"did-you-mean", by_typos.begin()->second}});
   } else if (has_prefix) {
     log.warn("unrecognized environment variable", {{"environment-variable", loggable(entry)}});
   }

@@ -15,10 +15,10 @@
 
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
+#include "common/text/spelling.h"
 #include "common/text/text_encoding.h"
 #include "common/text/typed_time.h"
 #include "server/config/config_error.h"
-#include "server/config/flags/nearest.h"
 #include "server/config/flags/whole_number.h"
 #include "server/config/flags/yaml_document.h"
 
@@ -259,15 +259,16 @@ std::string small_letters(std::string text) {
 std::string nearest_place(const Places& places, const std::string& folder, std::string key) {
   if (small_letters(key).starts_with("etcd_")) key.erase(0, 5);
   const std::string side = folder.substr(0, folder.find('-'));  // "client" or "peer"
-  Nearest nearest;
-  for (const auto& [path, place] : places) nearest.offer(folder + key, path, path);
+  std::map<std::size_t, std::string> by_typos;
+  const auto offer = [&](std::string_view typed, std::string_view name, const std::string& path) {
+    if (const auto typos = count_typos(typed, name)) by_typos.emplace(*typos, path);
+  };
+  for (const auto& [path, place] : places) offer(folder + key, path, path);
   for (const std::string& typed : {side + key, key}) {
-    for (const auto& [path, place] : places) nearest.offer(typed, place.flag->name, path);
+    for (const auto& [path, place] : places) offer(typed, place.flag->name, path);
   }
-  for (const auto& [path, place] : places) {
-    nearest.offer(key, path.substr(path.rfind('/') + 1), path);
-  }
-  return nearest.suggestion();
+  for (const auto& [path, place] : places) offer(key, path.substr(path.rfind('/') + 1), path);
+  return by_typos.empty() ? "" : by_typos.begin()->second;
 }
 
 // The start of the value of `key` in a line of YAML or JSON. `after` has the following lines.

@@ -1,7 +1,7 @@
 #include "server/config/flags/secrets.h"
 
 #include "common/pack/age_keys.h"
-#include "server/config/flags/nearest.h"
+#include "common/text/spelling.h"
 
 namespace quorate::config {
 

@@ -4,8 +4,8 @@
 #include <cctype>
 
 #include "common/pack/age_keys.h"
+#include "common/text/spelling.h"
 #include "server/config/config_error.h"
-#include "server/config/flags/nearest.h"
 #include "server/config/flags/secrets.h"
 #include "server/membership/reach.h"
 
@@ -55,9 +55,8 @@ bool asks_for_encryption(const Config& config, const std::string& name, const st
     if (has("backupagekey") || has("backuppublickey")) return true;
     if (uploads_plain(config) && begins_with(name, "encrypt")) return true;
   }
-  Nearest typo;
-  typo.offer(without_program(bare), "backup-recipients", "backup-recipients");
-  const bool names_recipients = has("recip") || has("pient") || !typo.suggestion().empty();
+  const bool names_recipients =
+      has("recip") || has("pient") || count_typos(without_program(bare), "backup-recipients");
   return has("backup") && names_recipients && !has_part(value, "@") && !has("mail");
 }
 

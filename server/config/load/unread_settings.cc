@@ -6,12 +6,11 @@
 #include <optional>
 #include <sstream>
 
-#include "common/cli/command.h"
 #include "common/text/comma_list.h"
+#include "common/text/spelling.h"
 #include "common/text/typed_path.h"
 #include "server/config/config_error.h"
 #include "server/config/flags/environment.h"
-#include "server/config/flags/nearest.h"
 
 namespace quorate::config {
 namespace {
@@ -89,7 +88,7 @@ std::optional<NameMatch> match_name(std::string_view name) {
     for (const std::string_view side : {"", "client", "peer", "peerclient"}) {
       const std::string right = std::string{side} + std::string{known.bare};
       if (bare.size() > right.size() + known.edits_max) continue;
-      const std::size_t edits = cli::edit_distance(bare, right);
+      const std::size_t edits = edit_distance(bare, right);
       if (edits >= least) continue;
       least = edits;
       is_for_peers = side.starts_with("peer");

@@ -47,7 +47,7 @@ class UnreadSettings {
   std::vector<UnreadSetting> all_;
 };
 
-// The bare name (nearest.h) without the prefix of a variable.
+// The bare name (spelling.h) without the prefix of a variable.
 [[nodiscard]] std::string_view without_program(std::string_view bare);
 // `value` is that of a variable, or YAML such as "enabled: false".
 [[nodiscard]] bool is_switched_off(std::string_view value);

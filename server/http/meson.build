@@ -1,6 +1,7 @@
 # What both versions of the API need above the connections.
 http_server_lib = static_library(
   'http_server',
+  'authorization.cc',
   'memory_queue.cc',
   'response_budget.cc',
   'policy.cc',

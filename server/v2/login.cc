@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "common/json/base64.h"
 #include "server/auth/identify.h"
 #include "server/auth/jwt/password_claim.h"
+#include "server/http/authorization.h"
 #include "server/v2/audited_exchange.h"
 #include "server/v2store/auth/access.h"
 #include "server/v2store/auth/guests.h"
@@ -12,31 +12,11 @@
 namespace quorate::v2 {
 namespace {
 
-struct NameAndPassword {
-  std::string name;
-  std::string password;
-};
-
-// "Basic cm9vdDpwYXNz": the scheme in any case, then base64 of "root:pass".
-std::optional<NameAndPassword> parse_basic(std::string_view authorization) {
-  constexpr std::string_view kScheme = "basic ";
-  if (authorization.size() < kScheme.size()) return {};
-  for (std::size_t n = 0; n < kScheme.size(); ++n) {
-    const char c = authorization[n];
-    if ((c >= 'A' && c <= 'Z' ? c + 32 : c) != kScheme[n]) return {};
-  }
-  std::string text;
-  if (json::decode_base64(authorization.substr(kScheme.size()), text)) return {};
-  const auto colon = text.find(':');
-  if (colon == std::string::npos) return {};
-  return NameAndPassword{text.substr(0, colon), text.substr(colon + 1)};
-}
-
 Login wrong_login() {
   return std::optional<Visitor>{};
 }
 
-void check_password(Context& context, NameAndPassword who, LoggedIn done) {
+void check_password(Context& context, http::BasicLogin who, LoggedIn done) {
   const auto user = v2store::Access{context.v2_store()}.find_user(who.name);
   if (!user) return done(wrong_login());
   // Users of v3 may have the same names.
@@ -69,7 +49,7 @@ std::optional<Visitor> v3_root(const Context& context, auth::Identity login,
   return Visitor{std::nullopt, true, std::move(login)};
 }
 
-void check_v3_password(Context& context, const NameAndPassword& who, LoggedIn done) {
+void check_v3_password(Context& context, const http::BasicLogin& who, LoggedIn done) {
   const auth::Store& store = context.replica.access().store();
   const auto hash = store.password_hash_of(who.name);
   if (!hash || !is_v3_root(context, who.name)) return done(wrong_login());
@@ -109,7 +89,7 @@ bool is_user(Context& context, std::string_view name) {
 
 // After a wrong password, the line has the user that the client has tried.
 LoggedIn telling_audit(Context& context, const Credentials& credentials, LoggedIn done) {
-  const auto tried = parse_basic(credentials.authorization);
+  const auto tried = http::parse_basic(credentials.authorization);
   return [&context, line = boost::intrusive_ptr{credentials.audit}, name = tried ? tried->name : "",
           done = std::move(done)](Login login) mutable {
     if (login && *login) line->set_user((*login)->name());
@@ -135,7 +115,7 @@ void log_in(Context& context, const Credentials& credentials, LoggedIn done) {
   if (credentials.authorization.empty()) {
     return done(std::optional{visitor_by_certificate(context, credentials.common_name)});
   }
-  const auto who = parse_basic(credentials.authorization);
+  const auto who = http::parse_basic(credentials.authorization);
   if (!who) return check_v3_token(context, credentials.authorization, std::move(done));
   if (!v2store::has_authentication(context.v2_store())) {
     return check_v3_password(context, *who, std::move(done));

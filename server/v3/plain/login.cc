@@ -1,22 +1,13 @@
 #include "server/v3/plain/login.h"
 
-#include <algorithm>
 #include <string_view>
 #include <utility>
 
-#include "common/json/base64.h"
 #include "server/auth/errors.h"
 #include "server/v3/rpc/services.h"
 
 namespace quorate::v3::plain {
 namespace {
-
-// The rest of the header if it begins with this scheme, in any case. `scheme` is in lower case.
-std::optional<std::string_view> after_scheme(std::string_view header, std::string_view scheme) {
-  const std::string_view word = header.substr(0, header.find(' '));
-  if (!std::ranges::equal(word, scheme, [](char a, char b) { return (a | 0x20) == b; })) return {};
-  return header.substr(std::min(header.find_first_not_of(' ', word.size()), header.size()));
-}
 
 using LoggedIn = Callback<void(Result<auth::Identity>)>;
 
@@ -50,21 +41,17 @@ void check_after_read_index(Services& services, BasicLogin login, auth::AuthRevi
 }  // namespace
 
 std::optional<BasicLogin> basic_login_of(const net::Headers& headers) {
-  const auto encoded = after_scheme(headers.find("authorization"), "basic");
-  if (!encoded) return {};
-  std::string text;
-  if (json::decode_base64(*encoded, text)) return BasicLogin{};
-  const std::size_t colon = text.find(':');
-  if (colon == std::string::npos) return BasicLogin{};
-  return BasicLogin{text.substr(0, colon), text.substr(colon + 1)};
+  const std::string_view header = headers.find("authorization");
+  if (!http::after_scheme(header, "basic")) return {};
+  return http::parse_basic(header).value_or(BasicLogin{});
 }
 
 CallContext call_context_of(const net::RequestHead& head) {
   CallContext context;
   const std::string_view header = head.headers->find("authorization");
-  if (!after_scheme(header, "basic")) {
+  if (!http::after_scheme(header, "basic")) {
     // "Bearer" alone is a wrong token. It must not fall back on the certificate.
-    const std::string_view token = after_scheme(header, "bearer").value_or("");
+    const std::string_view token = http::after_scheme(header, "bearer").value_or("");
     context.token = token.empty() ? header : token;
   }
   context.common_name = head.peer->common_name;

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <optional>
-#include <string>
 
 #include "common/callback.h"
 #include "common/result.h"
 #include "server/auth/identity.h"
+#include "server/http/authorization.h"
 #include "server/net/http.h"
 #include "server/v3/rpc/call.h"
 
@@ -16,12 +16,9 @@ struct Services;
 
 namespace quorate::v3::plain {
 
-// RFC 7617. A malformed login has the empty name, which no user has.
-struct BasicLogin {
-  std::string name;
-  std::string password;
-};
+using http::BasicLogin;
 
+// A malformed login has the empty name, which no user has.
 [[nodiscard]] std::optional<BasicLogin> basic_login_of(const net::Headers& headers);
 
 // With the token, unless the scheme is Basic.

@@ -79,7 +79,7 @@ FOLDERS = {
     "server/wal": "common proto server/raft",
     # The program, from the bottom up: what a process has before its data, how it becomes a member,
     # the wiring with the periodic tasks, and main.cc.
-    "server/runtime": "common server/auth server/backend server/bootstrap/repair server/config"
+    "server/runtime": "common server/auth server/backend server/config"
                       " server/datadir server/http server/lease server/metrics server/net"
                       " common/tls server/peer server/replica server/wal",
     "server/bootstrap": "common common/boltfile common/tls server/bootstrap/discovery"

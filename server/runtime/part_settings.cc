@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "common/version.h"
-#include "server/bootstrap/repair/repair.h"
 #include "server/config/machine.h"
 #include "server/lease/lease_table.h"
 
@@ -111,7 +110,7 @@ replica::Config replica_config(const config::Config& config, const wal::Identity
   // The new member may be an etcd, and old entries may be of a version that it cannot apply.
   out.raft.sends_snapshot_to_empty = true;
   out.strict_reconfig_check = config.cluster.strict_reconfig_check;
-  out.expects_promotion = config.join.is_given() || repair::has_note(data_layout(config.member));
+  out.expects_promotion = config.join.is_given();
   out.is_read_replica = config.cluster.is_read_replica;
   out.learners_max = learners_max(config.cluster);
   const auto ticks_of = [&](std::chrono::nanoseconds time) {

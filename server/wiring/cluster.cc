@@ -7,6 +7,7 @@
 
 #include "common/rng.h"
 #include "common/sys/heap.h"
+#include "server/bootstrap/repair/repair.h"
 #include "server/datadir/agreement.h"
 #include "server/datadir/corruption_error.h"
 #include "server/runtime/part_settings.h"
@@ -19,6 +20,13 @@ namespace {
 // millisecond, mostly for cold caches. A timer that starts in between may be late by this much; the
 // shortest TTL is a second.
 constexpr std::chrono::milliseconds kRest{500};
+
+// A member under repair has joined as a learner, as with --join.
+replica::Config member_config(const config::Config& config, const wal::Identity& identity) {
+  replica::Config out = replica_config(config, identity);
+  if (repair::has_note(data_layout(config.member))) out.expects_promotion = true;
+  return out;
+}
 
 }  // namespace
 
@@ -40,7 +48,7 @@ Cluster::Cluster(Runtime& runtime, Storage& storage, const bootstrap::Start& sta
                                          runtime.log)},
       index_saver_{runtime, replica_},
       replica_(
-          replica_config(runtime.config, storage.data().identity),
+          member_config(runtime.config, storage.data().identity),
           replica::Ports{wal_, backups_->backend(), peers_.port(), loop_tasks_, *runtime.tokens,
                          make_password_hash(runtime.config.auth, runtime.secrets),
                          &storage.snapshot_loader(), &index_saver_},

@@ -225,6 +225,7 @@ class Http2Session final : public Session, public Http2Link {
   int data_received(std::int32_t id, std::string_view bytes) {
     // The connection's window never closes, or partly received uploads could block each other.
     nghttp2_session_consume_connection(session_, bytes.size());
+    acknowledge_slow_upload();
     Http2Stream* stream = stream_of(id);
     if (stream == nullptr) return 0;
     holder_->received(bytes.size());
@@ -236,6 +237,7 @@ class Http2Session final : public Session, public Http2Link {
   }
 
   int frame_sent(const nghttp2_frame& frame) {
+    unacknowledged_since_.reset();
     // Submitted together with the GOAWAY, the PING would overtake it.
     if (frame.hd.type == NGHTTP2_GOAWAY && grace_.is_armed()) {
       nghttp2_submit_ping(session_, NGHTTP2_FLAG_NONE, kDrainPing.data());
@@ -276,6 +278,7 @@ class Http2Session final : public Session, public Http2Link {
   }
 
   void pace_uploads();
+  void acknowledge_slow_upload();
   void ping_received();
   void refuse_new_streams();
   void go_away(std::uint32_t code, std::string_view why);  // and ends the connection
@@ -397,6 +400,7 @@ class Http2Session final : public Session, public Http2Link {
   bool awaits_pong_ = false;                           // nothing was received since our last ping
   std::optional<std::chrono::nanoseconds> last_ping_;  // of the client
   int ping_strikes_ = 0;
+  std::optional<std::chrono::nanoseconds> unacknowledged_since_;  // the first DATA since our output
 };
 
 void Http2Session::set_callbacks(nghttp2_session_callbacks* callbacks) {
@@ -462,6 +466,17 @@ void Http2Session::pace_uploads() {
       NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE,
       is_narrow ? std::uint32_t{kTinyBytes} : limits_.stream_window_bytes};
   nghttp2_submit_settings(session_, NGHTTP2_FLAG_NONE, &window, 1);
+}
+
+// A client's keepalive ping waits behind its upload, and the client gives up unless it receives
+// something. On a slow link, nghttp2's own updates of our large windows would be far too rare.
+void Http2Session::acknowledge_slow_upload() {
+  constexpr std::chrono::seconds kSilenceMax{1};
+  if (!unacknowledged_since_) unacknowledged_since_ = last_heard_;
+  if (last_heard_ - *unacknowledged_since_ < kSilenceMax) return;
+  unacknowledged_since_.reset();
+  nghttp2_submit_window_update(session_, NGHTTP2_FLAG_NONE, 0,
+                               nghttp2_session_get_effective_recv_data_length(session_));
 }
 
 // Clients that ping too often are cut off, as gRPC prescribes (proposal A8): the third offence

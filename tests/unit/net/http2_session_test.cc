@@ -306,6 +306,25 @@ TEST_CASE("a client that ignores a ping is dropped, and only silence since the p
   CHECK(world.is_closed());
 }
 
+TEST_CASE("a slow upload gets a frame every few seconds, for the client's keepalive") {
+  Http2World world;
+  world.client.body_bytes = 100'000;
+  world.client.ask("PUT", "/later");
+  const std::string upload = world.client.output();
+  constexpr std::size_t kBytesPerSecond = 10'000;
+  int silent_seconds = 0;
+  for (std::size_t at = 0; at < upload.size(); at += kBytesPerSecond) {
+    world.timers.advance(static_cast<std::uint64_t>(std::chrono::seconds{1} / TimerWheel::kTick));
+    world.session->on_bytes(std::string_view{upload}.substr(at, kBytesPerSecond));
+    world.session->flush();
+    silent_seconds = world.transport.sent.empty() ? silent_seconds + 1 : 0;
+    CHECK(silent_seconds <= 2);
+    world.client.hear(std::exchange(world.transport.sent, {}));
+  }
+  CHECK(world.echo.requests.at(0)->said.size() > 100'000);
+  CHECK_FALSE(world.is_closed());
+}
+
 TEST_CASE("a client that pings too often is cut off, but not over TLS (as in etcd)") {
   for (const bool is_tls : {false, true}) {
     Http2World world{{}, Pings::responded, is_tls};

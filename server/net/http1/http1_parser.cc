@@ -50,6 +50,7 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
   Headers headers;
   int version = 11;  // 10 = HTTP/1.0
   Http1Fault fault = Http1Fault::none;
+  std::uint64_t body_rest = 0;
 
  private:
   void on_request_impl(http::verb, string_view method_text, string_view target_text,
@@ -66,10 +67,13 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
   void on_trailer_field_impl(http::field, string_view, string_view, error_code&) override {}
 #endif
   void on_header_impl(error_code&) override {
+    body_rest =
+        chunked() ? std::numeric_limits<std::uint64_t>::max() : content_length().value_or(0);
     events_.on_head();
   }
   void on_body_init_impl(boost::optional<std::uint64_t> const&, error_code&) override {}
   std::size_t on_body_impl(string_view body, error_code&) override {
+    body_rest -= body.size();
     events_.on_body(std_view(body));
     return body.size();
   }
@@ -82,6 +86,7 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
     return body.size();
   }
   void on_finish_impl(error_code&) override {
+    body_rest = 0;
     events_.on_request_end();
   }
 
@@ -123,6 +128,9 @@ bool Http1Parser::is_head_done() const {
 }
 bool Http1Parser::is_done() const {
   return impl_->is_done();
+}
+std::uint64_t Http1Parser::body_rest() const {
+  return impl_->body_rest;
 }
 void Http1Parser::next_request() {
   auto next = std::make_unique<Impl>(events_, header_bytes_max_);

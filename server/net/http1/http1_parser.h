@@ -1,6 +1,7 @@
 // Parses HTTP/1.1 requests with Beast's parser. No I/O.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -32,6 +33,8 @@ class Http1Parser {
   [[nodiscard]] Http1Fault fault() const;
   [[nodiscard]] bool is_head_done() const;
   [[nodiscard]] bool is_done() const;
+  // The bytes of the body that were not passed on yet. The largest number while chunks may follow.
+  [[nodiscard]] std::uint64_t body_rest() const;
   void next_request();  // forgets the finished one
 
   [[nodiscard]] std::string_view method() const;

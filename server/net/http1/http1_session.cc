@@ -179,8 +179,7 @@ class Http1Session final : public Session, public Http1Events {
     body_bytes_ += chunk.size();
     stalls_.input.moved();
     const ResponderPtr responder = responder_;
-    if (responder != nullptr) return responder->on_body(chunk);
-    discarded_ += chunk.size();
+    if (responder != nullptr) responder->on_body(chunk);
   }
   void on_request_end() override {
     if (is_raw()) return;
@@ -193,6 +192,8 @@ class Http1Session final : public Session, public Http1Events {
 
   void head(int status, const HeaderLines& headers, std::string_view framing,
             std::string_view phrase = {}) {
+    // A long body is not read to its end for nothing, and only the head can say so (RFC 9112 §9.6).
+    if (parser_.body_rest() > kDiscardBytesMax) advance(ConnectionState::last_request);
     write_head(status, headers, framing, phrase);
     output_.add(head_);
     mark_dirty(owner_);
@@ -379,15 +380,10 @@ class Http1Session final : public Session, public Http1Events {
 
   // Prepares for the next request once this request and its response are both complete.
   void take_next() {
-    if (response_ != ResponseState::complete || is_closing()) return;
-    if (!parser_.is_done()) {
-      if (discarded_ > kDiscardBytesMax) advance(ConnectionState::closing);
-      return;
-    }
+    if (response_ != ResponseState::complete || is_closing() || !parser_.is_done()) return;
     request_ = RequestState::idle;
     response_ = ResponseState::pending;
     body_bytes_ = 0;
-    discarded_ = 0;
     has_body_timeout_ = false;
     parser_.next_request();
     arm(limits_.idle_timeout);
@@ -498,7 +494,6 @@ class Http1Session final : public Session, public Http1Events {
   boost::intrusive_ptr<Http1Exchange> exchange_;  // null between requests
   ResponderPtr responder_;
   std::size_t body_bytes_ = 0;  // of the present request, so far
-  std::size_t discarded_ = 0;   // bytes of a body that arrived after its response
   Timer timer_;
   std::optional<std::chrono::nanoseconds> timeout_to_arm_;  // once the parser returns
   std::size_t upload_mark_ = 0;                             // when the body's timeout began

@@ -145,6 +145,23 @@ TEST_CASE("a held body waits until it is released, or until the response is comp
   }
 }
 
+TEST_CASE("an early response says whether the connection stays open (RFC 9112, 9.6)") {
+  const std::pair<std::string, bool> bodies[] = {{"Content-Length: 200000", true},
+                                                 {"Content-Length: 300000", false},
+                                                 {"Transfer-Encoding: chunked", false}};
+  for (const auto& each : bodies) {
+    CAPTURE(each.first);
+    Fixture f;
+    f.hear("PUT /a HTTP/1.1\r\nHost: h\r\n" + each.first + "\r\n\r\n");
+    f.echo.requests.at(0)->respond();
+    f.flush();
+    CHECK((f.sent().find("Connection: close") == std::string::npos) == each.second);
+    f.hear(std::string(200'000, 'x') + get("/b"));
+    CHECK(f.sent().ends_with(ok("GET h/b? ")) == each.second);
+    CHECK(f.is_closed() != each.second);
+  }
+}
+
 TEST_CASE("while the input is full, reads are short unless an upload is under way") {
   Fixture f;
   CHECK_FALSE(f.session->wants_short_read());

@@ -1,5 +1,6 @@
 #include "server/net/http1/http1_parser.h"
 
+#include <algorithm>
 #include <limits>
 
 #include <boost/asio/buffer.hpp>
@@ -20,6 +21,22 @@ constexpr std::string_view kChunkedEnd = "0\r\n\r\n";
 // Memory that stays for the next request of a connection.
 constexpr std::size_t kKeptHeaderBytes = 1024;
 
+// Each read copies a head with bare line feeds again, so it must be short.
+constexpr std::size_t kLenientHeadBytesMax = 8 * 1024;
+
+// The complete lines up to the first empty one, each with CRLF at its end.
+std::string head_with_crlf(std::string_view bytes) {
+  std::string head;
+  for (auto end = bytes.find('\n'); end != bytes.npos; end = bytes.find('\n')) {
+    std::string_view line = bytes.substr(0, end);
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    head.append(line).append("\r\n");
+    if (line.empty()) break;
+    bytes.remove_prefix(end + 1);
+  }
+  return head;
+}
+
 std::string_view std_view(string_view text) {
   return {text.data(), text.size()};
 }
@@ -38,6 +55,27 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
     return is_header_done() && chunked() && chunk_rest_ == 0;
   }
 
+  // Health probes that are shell scripts end their lines with a bare LF (RFC 9112 §2.2), which
+  // Beast refuses. A proxy may disagree about where such a request ends. So the request must have
+  // no body, and is the last of its connection. Returns the number of bytes consumed.
+  std::size_t put_head(std::string_view bytes, error_code& error) {
+    look_for_bare_lf(bytes);
+    if (!has_bare_lf) {
+      const std::size_t taken = put(boost::asio::buffer(bytes.data(), bytes.size()), error);
+      scanned_ -= std::min(scanned_, taken);
+      return taken;
+    }
+    const std::string head = head_with_crlf(bytes.substr(0, kLenientHeadBytesMax));
+    const std::size_t taken = head.empty() ? 0 : put(boost::asio::buffer(head), error);
+    if (!is_header_done() && bytes.size() >= kLenientHeadBytesMax)
+      error = http::error::bad_line_ending;
+    std::size_t consumed = 0;  // Beast takes whole lines
+    for (const char c : std::string_view{head}.substr(0, taken)) {
+      if (c == '\n') consumed = bytes.find('\n', consumed) + 1;
+    }
+    return consumed;
+  }
+
   void use_memory_of(Impl& finished) {
     headers = std::move(finished.headers);
     headers.clear();
@@ -51,8 +89,19 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
   int version = 11;  // 10 = HTTP/1.0
   Http1Fault fault = Http1Fault::none;
   std::uint64_t body_rest = 0;
+  bool has_bare_lf = false;  // in the head
 
  private:
+  void look_for_bare_lf(std::string_view bytes) {
+    while (!has_bare_lf) {
+      const std::size_t end = bytes.find('\n', scanned_);
+      if (end == bytes.npos) return;
+      has_bare_lf = end == 0 || bytes[end - 1] != '\r';
+      if (end <= scanned_ + 1) return;  // the empty line
+      scanned_ = end + 1;
+    }
+  }
+
   void on_request_impl(http::verb, string_view method_text, string_view target_text,
                        int http_version, error_code&) override {
     version = http_version;
@@ -66,9 +115,13 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
 #if BOOST_VERSION >= 109000
   void on_trailer_field_impl(http::field, string_view, string_view, error_code&) override {}
 #endif
-  void on_header_impl(error_code&) override {
+  void on_header_impl(error_code& error) override {
     body_rest =
         chunked() ? std::numeric_limits<std::uint64_t>::max() : content_length().value_or(0);
+    if (has_bare_lf && body_rest > 0) {
+      error = http::error::bad_line_ending;
+      return;
+    }
     events_.on_head();
   }
   void on_body_init_impl(boost::optional<std::uint64_t> const&, error_code&) override {}
@@ -92,6 +145,7 @@ class Http1Parser::Impl final : public http::basic_parser<true> {
 
   Http1Events& events_;
   std::uint64_t chunk_rest_ = 0;  // missing bytes of the current chunk
+  std::size_t scanned_ = 0;       // unconsumed bytes of the head whose lines end with CRLF
 };
 
 Http1Parser::Http1Parser(Http1Events& events, std::size_t header_bytes_max)
@@ -107,7 +161,9 @@ std::size_t Http1Parser::put(std::string_view bytes) {
     error_code error;
     const auto rest = bytes.substr(consumed);
     if (impl_->awaits_chunk() && rest.size() < kChunkedEnd.size()) break;
-    const std::size_t taken = impl_->put(boost::asio::buffer(rest.data(), rest.size()), error);
+    const std::size_t taken = impl_->is_header_done()
+                                  ? impl_->put(boost::asio::buffer(rest.data(), rest.size()), error)
+                                  : impl_->put_head(rest, error);
     consumed += taken;
     if (error == http::error::need_more) break;
     if (error == http::error::header_limit)
@@ -148,7 +204,7 @@ const Headers& Http1Parser::headers() const {
   return impl_->headers;
 }
 bool Http1Parser::is_keep_alive() const {
-  return impl_->keep_alive();
+  return impl_->keep_alive() && !impl_->has_bare_lf;
 }
 bool Http1Parser::is_http10() const {
   return impl_->version < 11;

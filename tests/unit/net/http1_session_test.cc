@@ -76,6 +76,26 @@ TEST_CASE("requests in any chunks give the same responses") {
   }
 }
 
+TEST_CASE("a request without a body may end its lines with a bare LF, and is the last") {
+  for (const std::string probe :
+       {"GET /a HTTP/1.1\nHost: h\n\n", "GET /a HTTP/1.1\r\nHost: h\r\n\n",
+        "GET /a HTTP/1.1\r\nA: b\r\nHost: h\nContent-Length: 0\r\n\r\n"}) {
+    const std::string requests = get("/first") + probe + get("/after");
+    for (std::size_t chunk = 1; chunk <= requests.size(); ++chunk) {
+      CAPTURE(probe);
+      CAPTURE(chunk);
+      Fixture f;
+      for (std::size_t at = 0; at < requests.size(); at += chunk) {
+        f.hear(std::string_view{requests}.substr(at, chunk));
+      }
+      CHECK(f.sent() == ok("GET h/first? ") +
+                            "HTTP/1.1 200 OK\r\nConnection: close\r\n"
+                            "Content-Length: 9\r\n\r\nGET h/a? ");
+      CHECK(f.is_closed());
+    }
+  }
+}
+
 TEST_CASE("responses keep the order of the requests, one at a time") {
   Fixture f;
   f.hear(get("/later") + get("/b"));
@@ -102,7 +122,10 @@ TEST_CASE("a client that pipelines far ahead waits until it has read its respons
 
 TEST_CASE("a malformed request gets one response, and nothing after it is read") {
   for (const std::string& bytes :
-       {"hello\r\n\r\n" + get("/smuggled"),
+       {"hello\r\n\r\n" + get("/smuggled"), std::string{"hello\n"},
+        "POST / HTTP/1.1\nHost: h\nContent-Length: 5\n\n" + get("/s"),
+        "POST / HTTP/1.1\r\nHost: h\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n" + get("/s"),
+        "GET / HTTP/1.1\nHost: h\nA: " + std::string(9000, 'a') + "\n\n",
         "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 5\r\nContent-Length: 6\r\n\r\n" + get("/s"),
         "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\nTransfer-Encoding: chunked\r\n\r\n" +
             get("/s")}) {

@@ -76,6 +76,7 @@ common_lib = static_library(
   'fs/scratch_directory.cc',
   'fs/temp_file.cc',
   'fs/text_file.cc',
+  'fs/whole_file.cc',
   'sys/bus_guard.cc',
   'sys/resources.cc',
   'sys/thread_call.cc',

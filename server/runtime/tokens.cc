@@ -1,11 +1,9 @@
 #include "server/runtime/tokens.h"
 
 #include <algorithm>
-#include <array>
-#include <fstream>
-#include <sstream>
 #include <stdexcept>
 
+#include "common/fs/whole_file.h"
 #include "server/auth/errors.h"
 #include "server/auth/password/bcrypt.h"
 #include "server/auth/tokens/token_options.h"
@@ -13,8 +11,6 @@
 namespace quorate {
 namespace {
 
-// No key file is larger than this.
-constexpr std::size_t kKeyFileBytesMax = std::size_t{1} << 20;
 // A century, which is as good as no limit.
 constexpr std::uint64_t kTtlSecondsMax = std::uint64_t{3600} * 24 * 365 * 100;
 
@@ -25,17 +21,10 @@ constexpr std::uint64_t kTtlSecondsMax = std::uint64_t{3600} * 24 * 365 * 100;
 }  // namespace
 
 Result<std::string> read_key_file(const std::string& path) {
-  std::ifstream file{path, std::ios::binary};
-  std::string content;
-  std::array<char, 4096> part{};
-  while (file && content.size() <= kKeyFileBytesMax) {
-    file.read(part.data(), part.size());
-    content.append(part.data(), static_cast<std::size_t>(file.gcount()));
-  }
-  if (!file.eof() || file.bad() || content.size() > kKeyFileBytesMax) {
-    return Error{Code::invalid_argument, "cannot read the key file " + path};
-  }
-  return content;
+  auto content = read_whole_file(path);
+  if (content) return content;
+  return Error{Code::invalid_argument,
+               "cannot read the key file " + path + ": " + content.error().message};
 }
 
 std::unique_ptr<auth::TokenProvider> make_tokens(const config::AuthConfig& config,

@@ -1,11 +1,10 @@
 #include "server/net/tls/client_rules.h"
 
 #include <algorithm>
-#include <fstream>
-#include <sstream>
 
 #include <openssl/x509_vfy.h>
 
+#include "common/fs/whole_file.h"
 #include "common/text/go_text.h"
 #include "common/tls/names.h"
 #include "common/tls/revocation.h"
@@ -54,13 +53,16 @@ void apply_rules(const ClientRules& rules, const tls::RevocationList* list,
 
 Status CertificateCheck::renew() {
   if (!has_revocation_list()) return {};
-  std::ostringstream file;
-  file << std::ifstream{rules_.crl_file, std::ios::binary}.rdbuf();
-  std::string content = std::move(file).str();
-  if (list_ != nullptr && content == list_content_) return {};
-  auto parsed = tls::RevocationList::parse(content);
+  constexpr std::size_t kListMebibytes = 128;  // a large CA revokes millions of certificates
+  auto content = read_whole_file(rules_.crl_file, kListMebibytes);
+  if (!content) {
+    return Error{Code::invalid_argument,
+                 unreadable_list(rules_.crl_file) + ": " + content.error().message};
+  }
+  if (list_ != nullptr && *content == list_content_) return {};
+  auto parsed = tls::RevocationList::parse(*content);
   if (!parsed) return Error{Code::invalid_argument, unreadable_list(rules_.crl_file)};
-  list_content_ = std::move(content);
+  list_content_ = std::move(*content);
   auto next = std::make_shared<const tls::RevocationList>(std::move(*parsed));
   const std::lock_guard lock{mutex_};
   list_.swap(next);

@@ -42,7 +42,7 @@ common_lib = static_library(
   'log/log_queue.cc',
   'log/log_sampler.cc',
   'log/log_sink.cc',
-  'text/pem_file.cc',
+  'fs/pem_file.cc',
   'text/printable.cc',
   'sys/resolved_url.cc',
   'text/rfc3339.cc',

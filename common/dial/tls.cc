@@ -5,7 +5,7 @@
 #include <boost/asio/ssl/context.hpp>
 #include <openssl/ssl.h>
 
-#include "common/text/pem_file.h"
+#include "common/fs/pem_file.h"
 #include "common/tls/handshake.h"
 
 namespace quorate::dial {

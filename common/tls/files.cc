@@ -6,7 +6,7 @@
 #include <openssl/pem.h>
 #include <openssl/x509.h>
 
-#include "common/text/pem_file.h"
+#include "common/fs/pem_file.h"
 #include "common/tls/owned.h"
 
 namespace quorate::tls {

@@ -7,7 +7,7 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
-#include "common/text/pem_file.h"
+#include "common/fs/pem_file.h"
 #include "common/tls/owned.h"
 #include "common/tls/strength.h"
 

@@ -203,7 +203,10 @@ Outcome<> ContextFile::load() {
   if (!input) return Failure{kExitError, input.error().message};
   const auto bytes = input->read_rest(kInputBytesMax);
   if (!bytes) return Failure{kExitError, bytes.error().message};
-  if (bytes->size() >= kInputBytesMax) return Failure{kExitError, path() + " is too large"};
+  if (bytes->size() >= kInputBytesMax) {
+    return Failure{kExitError, fmt::format("{} is too large; the limit is {} MiB", path(),
+                                           kInputBytesMax >> 20)};
+  }
   const auto text = decode_text(*bytes);
   if (!text) return Failure{kExitError, path() + ": " + text.error().message};
   if (text->find("\r\n") != kNone) line_end_ = "\r\n";

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "common/boltfile/cursor.h"
-#include "common/text/pem_file.h"
+#include "common/fs/pem_file.h"
 #include "common/tls/handshake.h"
 #include "common/tls/revocation.h"
 #include "common/tls/strength.h"

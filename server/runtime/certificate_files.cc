@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/text/pem_file.h"
+#include "common/fs/pem_file.h"
 #include "common/tls/verify.h"
 
 namespace quorate {

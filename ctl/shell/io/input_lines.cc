@@ -12,6 +12,7 @@
 
 #include "common/ensure.h"
 #include "common/fs/descriptor.h"
+#include "ctl/shell/io/terminal.h"
 
 namespace quorate::ctl {
 
@@ -57,9 +58,18 @@ InputLines::InputLines(EventLoop& loop, Callback<void(const NextLine&)> take)
       });
     };
     LineCutter cutter;
+    std::size_t line_bytes = 0;
     for (std::string bytes; read_some(state->stop.get(), bytes); bytes.clear()) {
       for (const char byte : bytes) {
-        if (auto line = cutter.take(byte)) tell(std::move(line));
+        if (auto line = cutter.take(byte)) {
+          line_bytes = 0;
+          tell(std::move(line));
+        } else if (++line_bytes > kInputBytesMax) {
+          return tell(InputLine{{},
+                                true,
+                                "a line of input is longer than the limit of " +
+                                    std::to_string(kInputBytesMax >> 20) + " MiB"});
+        }
       }
     }
     if (auto line = cutter.rest()) tell(std::move(line));

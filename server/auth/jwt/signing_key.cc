@@ -14,7 +14,7 @@
 #include <openssl/rsa.h>
 
 #include "common/ensure.h"
-#include "common/text/pem_file.h"
+#include "common/fs/pem_file.h"
 #include "server/auth/digest_context.h"
 #include "server/auth/errors.h"
 #include "server/auth/jwt/key_file.h"

@@ -6,7 +6,7 @@
 
 #include <openssl/ssl.h>
 
-#include "common/text/pem_file.h"
+#include "common/fs/pem_file.h"
 
 namespace quorate::net {
 

@@ -3,7 +3,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "common/text/pem_file.h"
+#include "common/fs/pem_file.h"
 #include "common/tls/handshake.h"
 
 namespace quorate::net {

@@ -6,8 +6,8 @@
 
 #include <openssl/x509.h>
 
+#include "common/fs/pem_file.h"
 #include "common/json/base64.h"
-#include "common/text/pem_file.h"
 #include "common/tls/name_constraints.h"
 #include "common/tls/name_syntax.h"
 #include "common/tls/names.h"

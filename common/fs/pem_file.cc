@@ -1,13 +1,11 @@
-#include "common/text/pem_file.h"
+#include "common/fs/pem_file.h"
 
 #include <algorithm>
-#include <cerrno>
-#include <fstream>
 #include <iterator>
 #include <sstream>
 
+#include "common/fs/whole_file.h"
 #include "common/text/comma_list.h"
-#include "common/text/go_text.h"
 #include "common/text/text_encoding.h"
 
 namespace quorate {
@@ -75,16 +73,10 @@ std::string tidy_pem(const std::string& bytes) {
 }
 
 Result<std::string> read_pem_file(const std::string& path) {
-  errno = 0;
-  std::ifstream file{path, std::ios::binary};
-  std::ostringstream content;
-  if (file) content << file.rdbuf();
-  if (!file || (content.fail() && errno != 0)) {
-    return Error{Code::invalid_argument, "open " + path + ": " + go_errno(errno)};
-  }
-  const std::string bytes = std::move(content).str();
-  const auto text = decode_text(bytes, kPemText);
-  if (text || bytes.find("-----BEGIN ") != std::string::npos) return tidy_pem(bytes);
+  const auto bytes = read_whole_file(path);
+  if (!bytes) return Error{Code::invalid_argument, bytes.error().message};
+  const auto text = decode_text(*bytes, kPemText);
+  if (text || bytes->find("-----BEGIN ") != std::string::npos) return tidy_pem(*bytes);
   return Error{Code::invalid_argument, path + ": " + text.error().message};
 }
 

@@ -23,6 +23,7 @@
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/denial.h"
 #include "ctl/v3/output/ndjson_printer.h"
+#include "ctl/v3/rounded_id.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -46,6 +47,12 @@ Outcome<> ClientCommand::run(Invocation& invocation, const std::vector<std::stri
   ENSURE(top != nullptr);
   Context context{invocation, top->global_flags(), *this};
   auto done = run(context, args);
+  if (!done && mentions(done.error().text, client::kLeaseNotFound)) {
+    if (const auto flag = find_flag("--lease")) warn_of_rounded_lease(context, flag->text());
+    if (about().first_argument == cli::Argument::lease_id) {
+      for (const std::string& id : args) warn_of_rounded_lease(context, id);
+    }
+  }
   // `user add ""` gets the same error.
   const bool lacks_login = !done && done.error().text.ends_with(client::kUserEmpty.words) &&
                            !(name() == "add" && std::ranges::count(args, "") > 0);

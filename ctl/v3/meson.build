@@ -53,6 +53,7 @@ ctl_v3_lib = static_library(
   'denial.cc',
   'global_flags.cc',
   'next_step.cc',
+  'rounded_id.cc',
   'members/adding.cc',
   'members/contacts.cc',
   'members/freshness.cc',

@@ -9,6 +9,7 @@
 #include "common/text/shell_word.h"
 #include "ctl/shell/text/go_number.h"
 #include "ctl/shell/text/member_name.h"
+#include "ctl/v3/rounded_id.h"
 
 namespace quorate::ctl::v3 {
 
@@ -46,6 +47,7 @@ Outcome<std::uint64_t> member_id(Context& context, const std::string& word) {
   const auto found = find_member(word, members);
   if (!found) return bad_args(found.error().message);
   if (*found) return **found;
+  warn_of_rounded_member(context, word, members);
   if (as_id) return *as_id;
   return bad_args(fmt::format("no member is named {}; write a hexadecimal ID, or one of: {}",
                               go_quoted(word), fmt::join(names, ", ")));

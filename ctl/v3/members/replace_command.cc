@@ -23,6 +23,7 @@
 #include "ctl/v3/members/contacts.h"
 #include "ctl/v3/members/replace_note.h"
 #include "ctl/v3/members/replace_plan.h"
+#include "ctl/v3/rounded_id.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -176,6 +177,9 @@ Outcome<> Replacer::check_names(std::vector<SeenMember> members, bool has_old) {
     return {};
   }
   if (has_old) return Failure{kExitError, first_run.error().message};
+  std::vector<NamedMember> named;
+  for (const SeenMember& member : members) named.push_back({member.id, member.name});
+  warn_of_rounded_member(context_, wish_.old_word, named);
   return Failure{kExitError,
                  fmt::format("no member has the name or the ID {}; nothing was changed. The "
                              "members are {}",

@@ -9,6 +9,7 @@
 #include "ctl/v3/commands/many_leases.h"
 #include "ctl/v3/context.h"
 #include "ctl/v3/output/formats.h"
+#include "ctl/v3/rounded_id.h"
 
 namespace quorate::ctl::v3 {
 
@@ -165,6 +166,7 @@ class LeaseTimeToLive final : public ClientCommand {
     request.set_keys(has_keys_);
     const auto response = context.ask(rpc::kLeaseTimeToLive, request, TimeLimit::none);
     if (!response) return bad_connection(response.error());
+    if (response->grantedttl() == 0) warn_of_rounded_lease(context, args[0]);
     return context.printer().print(
         remainder_report(*response, has_keys_ ? KeyList::shown : KeyList::hidden));
   }

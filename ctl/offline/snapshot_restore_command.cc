@@ -43,7 +43,7 @@ Failure failed(const Error& error) {
 
 // Scripts for etcdutl may look for its messages about a wrong or missing hash, so they follow ours.
 std::string etcdutl_line(const Error& error) {
-  return error.cause == ErrorCause::snapshot_hash ? error.message + '\n' : "";
+  return error.cause == ErrorCause::snapshot_hash ? "Error: " + error.message + '\n' : "";
 }
 
 // A file whose first pages are corrupt is refused before the restore checks its hash.

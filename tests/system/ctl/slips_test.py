@@ -218,7 +218,7 @@ class WrongSources(SlipCase):
             self.file("x.db").write_bytes(content)
             with self.subTest(name):
                 self.assertRegex(self.line("snapshot restore x.db", 1).stderr,
-                                 f"(?m)^Error: x.db .*corrupt.*\n{words}")
+                                 f"(?m)^Error: x.db .*corrupt.*\nError: {words}")
 
     def test_a_copy_that_is_only_a_link_is_named_as_one(self):
         self.file("db").symlink_to("../elsewhere/table.db")

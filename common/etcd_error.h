@@ -154,4 +154,12 @@ inline constexpr ServerError kDowngradeInProgress{
 inline constexpr ServerError kNoDowngrade{Code::failed_precondition,
                                           "etcdserver: no inflight downgrade job"};
 
+// ---- The texts of Go's libraries, which etcd's clients show and servers pass on
+
+inline constexpr ServerError kDeadlineExceeded{Code::deadline_exceeded,
+                                               "context deadline exceeded"};
+inline constexpr ServerError kCanceled{Code::cancelled, "context canceled"};
+// A status follows.
+inline constexpr ServerError kHttpStatus{{}, "unexpected HTTP status code received from server: "};
+
 }  // namespace quorate::etcd_error

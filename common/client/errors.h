@@ -41,18 +41,18 @@ inline constexpr ServerError kNotCaughtUp{{}, "has not caught up"};
 
 // True for the errors that a cluster without a quorum causes.
 [[nodiscard]] inline bool may_lack_quorum(std::string_view text) {
-  return contains(text, "context deadline exceeded") || contains(text, kTimedOut.text()) ||
+  return mentions(text, kDeadlineExceeded) || contains(text, kTimedOut.text()) ||
          contains(text, kNoLeader.text()) || mentions(text, kUnhealthy);
 }
 
 // True for the error of a machine that waits to found or join a cluster. A proxy gives it too.
 [[nodiscard]] inline bool may_be_no_member(std::string_view text) {
-  return contains(text, "HTTP status code received from server: 503");
+  return contains(text, kHttpStatus.text() + "503");
 }
 
 // True for the error of a port that speaks HTTP/2 but knows no call of the API, as a peer port.
 [[nodiscard]] inline bool serves_no_clients(std::string_view text) {
-  return contains(text, "received from server: 404");
+  return contains(text, kHttpStatus.text() + "404");
 }
 
 // What the command line says of a call that has run out of time.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/ensure.h"
+#include "common/etcd_error.h"
 #include "common/grpc/frame.h"
 #include "common/grpc/link.h"
 
@@ -18,9 +19,7 @@ CallState::CallState(Host& host, std::string_view method, const CallOptions& opt
 
 void CallState::start_deadline() {
   if (!options_.deadline) return;
-  deadline_.set(*options_.deadline, [this] {
-    finish({{Code::deadline_exceeded, "context deadline exceeded"}, {}});
-  });
+  deadline_.set(*options_.deadline, [this] { finish({etcd_error::kDeadlineExceeded(), {}}); });
 }
 
 void CallState::attach(Link& link, StreamNumber stream) {
@@ -177,7 +176,7 @@ void Call::end_sending() {
 
 void Call::cancel() {
   if (state_ != nullptr && !state_->is_finished()) {
-    state_->finish_soon({Code::cancelled, "context canceled"});
+    state_->finish_soon(etcd_error::kCanceled());
   }
 }
 

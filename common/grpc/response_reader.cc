@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "common/etcd_error.h"
 #include "common/grpc/status.h"
 
 namespace quorate::grpc {
@@ -72,7 +73,7 @@ std::optional<Error> ResponseReader::protocol_error() const {
   if (status == 0) {
     text = "malformed header: missing HTTP status";
   } else if (status != 200) {
-    text = "unexpected HTTP status code received from server: " + std::to_string(status) + " (" +
+    text = etcd_error::kHttpStatus.text() + std::to_string(status) + " (" +
            std::string{http_status_text(status)} + ")";
   }
   const auto content_type = find(block_, "content-type");

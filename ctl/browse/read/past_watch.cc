@@ -6,6 +6,7 @@
 #include <set>
 #include <span>
 
+#include "common/etcd_error.h"
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client/lasting_stream.h"
 
@@ -86,7 +87,7 @@ class PastWatch {
     return !is_over();
   }
 
-  void time_out() { error_ = Error{Code::deadline_exceeded, "context deadline exceeded"}; }
+  void time_out() { error_ = etcd_error::kDeadlineExceeded(); }
 
   // Only Quorate has the service Inspect. A cluster may have members of both kinds, and calls go
   // round robin, so this asks until the stream's member responds, or another one responds twice.

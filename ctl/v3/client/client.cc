@@ -100,7 +100,7 @@ std::string reason_of(const Error& error) {
 template <class T>
 T Client::await(std::optional<T>& result) {
   loop_.run_until([&] { return result || is_interrupted(); });
-  if (!result) return Error{Code::cancelled, "context canceled"};
+  if (!result) return etcd_error::kCanceled();
   if (!*result && may_be_unreachable(result->error())) complain();
   return std::move(*result);
 }

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "common/etcd_error.h"
 #include "common/grpc/endpoint.h"
 #include "common/grpc/status.h"
 
@@ -35,7 +36,7 @@ Result<std::string> http_get(EventLoop& loop, const ClientConfig& config,
   round.wait();
   if (!response) {
     const bool is_late = response.error().code == Code::deadline_exceeded;
-    return is_late ? Error{Code::deadline_exceeded, "context deadline exceeded"} : response.error();
+    return is_late ? etcd_error::kDeadlineExceeded() : response.error();
   }
   const int status = response->head.status;
   if (status == 200) return std::move(response->body);

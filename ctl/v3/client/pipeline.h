@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "common/etcd_error.h"
 #include "ctl/v3/client/client.h"
 
 namespace quorate::ctl::v3 {
@@ -21,8 +22,7 @@ std::vector<Result<Response>> call_together(Client& client, rpc::Method<Request,
   Deadline deadline;
   if (timeout) deadline = std::chrono::steady_clock::now() + *timeout;
   // A call keeps this result if a signal interrupts the wait.
-  std::vector<Result<Response>> results(requests.size(),
-                                        Error{Code::cancelled, "context canceled"});
+  std::vector<Result<Response>> results(requests.size(), etcd_error::kCanceled());
   std::vector<std::unique_ptr<client::Pending>> calls;
   std::size_t finished = 0;
   for (std::size_t i = 0; i + 1 < requests.size(); ++i) {

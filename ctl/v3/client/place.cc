@@ -129,7 +129,7 @@ Outcome<> Place::await_renewal() {
   client_.loop().run_until([&] {
     return BootClock::now() < session_.expiry() - session_.ttl() / 2 || client_.is_interrupted();
   });
-  if (client_.is_interrupted()) return failure({Code::cancelled, "context canceled"});
+  if (client_.is_interrupted()) return failure(etcd_error::kCanceled());
   return {};
 }
 

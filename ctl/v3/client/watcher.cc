@@ -123,7 +123,7 @@ Status watch_until(Client& client, const pb::WatchCreateRequest& request,
   self = &watcher;
   for (;;) {
     client.loop().run_until([&] { return !waiting.empty() || end || client.is_interrupted(); });
-    if (client.is_interrupted()) return Error{Code::cancelled, "context canceled"};
+    if (client.is_interrupted()) return etcd_error::kCanceled();
     if (waiting.empty()) return *end;
     for (; !waiting.empty(); waiting.pop_front()) {
       if (visit(waiting.front()) == Visit::done) return {};

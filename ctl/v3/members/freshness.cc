@@ -53,7 +53,7 @@ class FreshnessProbe {
   [[nodiscard]] bool lacks_leader() const { return found_.status && found_.status->leader() == 0; }
 
   [[nodiscard]] Freshness result() {
-    if (!is_over()) fail({Code::deadline_exceeded, "context deadline exceeded"});
+    if (!is_over()) fail(etcd_error::kDeadlineExceeded());
     const std::string error = found_.read->error().message;
     found_.is_connected = client_.channel().has_connection() && !client::may_be_no_member(error) &&
                           !client::serves_no_clients(error);

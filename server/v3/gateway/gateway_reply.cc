@@ -89,7 +89,7 @@ Status GatewayCall::set_deadline(std::string_view timeout) {
   if (timeout.empty()) return {};
   const auto after = grpc::parse_timeout(timeout, kGatewayTimeoutDigitsMax);
   if (!after) return Error{Code::invalid_argument, "invalid grpc-timeout: " + std::string{timeout}};
-  const auto too_late = [] { return Error{Code::deadline_exceeded, "context deadline exceeded"}; };
+  const auto too_late = [] { return etcd_error::kDeadlineExceeded(); };
   if (after->count() == 0) return {};  // etcd's gateway reads 0 as no limit
   if (*after < std::chrono::microseconds{1}) return too_late();
   context_.timeout = after;

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 
+#include "common/etcd_error.h"
 #include "server/net/http.h"
 #include "server/v3/rpc/method.h"
 
@@ -31,7 +32,7 @@ struct GrpcContext {
 // ---- The parts of a call, for reads that need no Call. Thread: any, but main for count_end().
 
 [[nodiscard]] inline Error deadline_exceeded() {
-  return {Code::deadline_exceeded, "context deadline exceeded"};
+  return etcd_error::kDeadlineExceeded();
 }
 [[nodiscard]] CallContext grpc_context_of(const net::RequestHead& head);
 void respond_unary(net::Exchange& exchange, Reply reply);

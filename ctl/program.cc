@@ -68,14 +68,6 @@ Failure with_newest_snapshot(Failure failure, const Command& command,
   const bool lists_files = !command.find_flag("--from-file") && args.size() == 1 &&
                            (command.name() == "ls" || command.name() == "status");
   if (folder.empty() || lists_files) return failure;
-  // Object storage that has just failed is not asked again.
-  const auto mentions = [&](const char* part) {
-    return failure.text.find(part) != std::string::npos;
-  };
-  if (folder.starts_with("s3://") && !mentions("holds no backups") && !mentions("these backups") &&
-      !mentions("directory of backups")) {
-    return failure;
-  }
   const auto newest = offline::newest_saved_snapshot(folder);
   if (!newest) return failure;
   failure.text = folder + " holds single snapshots, so name one of them. For the newest, run:";

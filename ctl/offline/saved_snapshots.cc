@@ -49,6 +49,8 @@ std::optional<NewestSnapshot> newest_saved_snapshot(const std::string& folder) {
   }
   auto prefix = BackupPrefix::open(folder);
   if (!prefix) return std::nullopt;
+  // The object storage may have just failed the command, so it gets only one short attempt.
+  *prefix = prefix->another({.attempt_count = 1, .silence_max = std::chrono::seconds{5}});
   // A folder inside a server's --backup-url has its own advice.
   std::error_code ignored;
   const std::string place =

@@ -1,5 +1,6 @@
 """A slip on the command line ends neither in silence nor in wrong advice."""
 
+import decimal
 import gzip
 import os
 import pathlib
@@ -266,6 +267,46 @@ class SavesAndFlags(SlipCase):
             done = subprocess.run([self.program, *words], capture_output=True, text=True,
                                   cwd=self.directory, check=False)
             self.assertIn(f"Did you mean {meant}?", done.stderr)
+
+
+class RoundedIds(SlipCase):
+    @staticmethod
+    def rounded(number):
+        """As jq prints it, and as `printf %.0f` does."""
+        return int(decimal.Decimal(repr(float(number)))), int(float(number))
+
+    def test_a_rounded_member_id_names_the_exact_one(self):
+        while True:  # one random ID in a few hundred survives the rounding
+            added = self.server.ask("cluster/member/add", {
+                "peerURLs": [f"http://127.0.0.1:{free_port()}"], "isLearner": True})
+            exact = int(added["member"]["ID"])
+            if exact > 1 << 60 and exact not in self.rounded(exact):
+                break
+            self.line(f"member remove {exact:x}")
+        url = f"--peer-urls=http://127.0.0.1:{free_port()}"
+        for number in self.rounded(exact):
+            for command in ("member remove {}", "member promote {}", "member update {} " + url,
+                            "move-leader {}", "member replace {} new " + url):
+                for word in (f"{number:x}", number):
+                    with self.subTest(command.format(word)):
+                        done = self.line(command.format(word), None)
+                        self.assertNotEqual(done.returncode, 0)
+                        self.assertRegex(done.stderr, f"nearly equal to the ID {exact:x}.*--hex")
+        self.assertIn(f'"{exact:x}"', self.line("member list -w json --hex").stdout)
+        self.assertEqual(self.line("member remove 1234", 1).stderr,
+                         "Error: etcdserver: member not found\n")
+
+    def test_a_rounded_lease_id_names_the_exact_one_but_an_expired_neighbour_does_not(self):
+        exact = 0x694d77aa9e38260f
+        self.server.ask("lease/grant", {"ID": exact, "TTL": 600})
+        for command, status in (("lease revoke", 1), ("lease timetolive", 0), ("put k v --lease", 1),
+                                ("lease keep-alive", 1), ("lease keep-alive --once", 2)):
+            with self.subTest(command):
+                for number in self.rounded(exact):
+                    self.assertRegex(self.line(f"{command} {number:x}", status).stderr,
+                                     f"nearly equal to the ID {exact:x}.*--hex")
+                self.assertNotIn("nearly", self.line(f"{command} {exact - 2:x}", status).stderr)
+        self.assertIn(f"{exact:x}", self.line("lease list -w fields --hex").stdout)
 
 
 class PrintedWords(SlipCase):

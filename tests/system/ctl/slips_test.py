@@ -269,6 +269,35 @@ class SavesAndFlags(SlipCase):
             self.assertIn(f"Did you mean {meant}?", done.stderr)
 
 
+class EndlessInputs(SlipCase):
+    def test_a_command_refuses_an_endless_file(self):
+        self.line("snapshot save s.db")
+        https = "--endpoints=" + self.server.peer_url.replace("http", "https")
+        for text in (f"get k {https} --cacert=/dev/zero", "get k --user=a --password-file=/dev/zero",
+                     f"get k {https} --cert=/dev/zero --key=/dev/zero",
+                     "snapshot save s.age --recipients=/dev/zero",
+                     "snapshot status s.db --identity=/dev/zero"):
+            with self.subTest(text):
+                done = self.line(text, None)
+                self.assertGreater(done.returncode, 0)
+                self.assertIn("/dev/zero is larger than the limit of 16 MiB", done.stderr)
+        with subprocess.Popen(["tr", "\\0", "a"], stdin=os.open("/dev/zero", os.O_RDONLY),
+                              stdout=subprocess.PIPE) as letters:
+            done = run_ctl(self.at, "watch", "-i", stdin=letters.stdout, status=3)
+        self.assertIn("longer than the limit of 16 MiB", done.stderr)
+
+    def test_a_server_refuses_an_endless_file(self):
+        https = f"--listen-client-urls=https://127.0.0.1:{free_port()}"
+        for number, (flags, limit) in enumerate((
+                (["--root-password-file=/dev/zero"], 16),
+                (["--auth-token=jwt,sign-method=RS256,priv-key=/dev/zero"], 16),
+                ([https, "--cert-file=/dev/zero", "--key-file=/dev/zero"], 16),
+                ([https, "--auto-tls", "--client-crl-file=/dev/zero"], 128))):
+            with self.subTest(flags):
+                self.assertIn(f"/dev/zero is larger than the limit of {limit} MiB",
+                              self.refusal(self.member(f"m{number}"), *flags))
+
+
 class RoundedIds(SlipCase):
     @staticmethod
     def rounded(number):

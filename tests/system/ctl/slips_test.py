@@ -273,7 +273,8 @@ class EndlessInputs(SlipCase):
     def test_a_command_refuses_an_endless_file(self):
         self.line("snapshot save s.db")
         https = "--endpoints=" + self.server.peer_url.replace("http", "https")
-        for text in (f"get k {https} --cacert=/dev/zero", "get k --user=a --password-file=/dev/zero",
+        for text in (f"get k {https} --cacert=/dev/zero",
+                     "get k --user=a --password-file=/dev/zero",
                      f"get k {https} --cert=/dev/zero --key=/dev/zero",
                      "snapshot save s.age --recipients=/dev/zero",
                      "snapshot status s.db --identity=/dev/zero"):
@@ -328,8 +329,9 @@ class RoundedIds(SlipCase):
     def test_a_rounded_lease_id_names_the_exact_one_but_an_expired_neighbour_does_not(self):
         exact = 0x694d77aa9e38260f
         self.server.ask("lease/grant", {"ID": exact, "TTL": 600})
-        for command, status in (("lease revoke", 1), ("lease timetolive", 0), ("put k v --lease", 1),
-                                ("lease keep-alive", 1), ("lease keep-alive --once", 2)):
+        for command, status in (("lease revoke", 1), ("lease timetolive", 0),
+                                ("put k v --lease", 1), ("lease keep-alive", 1),
+                                ("lease keep-alive --once", 2)):
             with self.subTest(command):
                 for number in self.rounded(exact):
                     self.assertRegex(self.line(f"{command} {number:x}", status).stderr,

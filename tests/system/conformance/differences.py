@@ -490,9 +490,8 @@ HTTP1 = [
     ),
     Accepted(
         "http_protocol/lines that end in LF",
-        "*",
-        "lines end in CRLF (2.2); others disagree with us where a request ends",
-        when_quorate=REFUSED,
+        "[0].headers.connection",
+        "a proxy may disagree with us where such a request ends (2.2), so it is the last one",
     ),
     Accepted(
         "gateway/* [Expect: something]*",

@@ -33,11 +33,8 @@ bool has_url(const membership::Member& member, const std::vector<Url>& urls) {
       urls, [&](const Url& url) { return std::ranges::count(member.peer_urls, url.text()) > 0; });
 }
 
-// An earlier release does not tell whom it has removed, but its leader lists all members.
 bool has_removed(const Running& teller, MemberId id) {
-  if (teller.detail == Running::Detail::all) return teller.removed.contains(id);
-  return teller.leads != Term{} && teller.phase == Running::Phase::serving &&
-         teller.find(id) == nullptr;
+  return teller.removed.contains(id);
 }
 
 // A copy that was forced keeps the id of its original, but has removed all other members.

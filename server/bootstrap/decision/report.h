@@ -79,10 +79,10 @@ using ProcessId = Id<struct ProcessTag>;
 
 // The report of a machine with data.
 struct Running {
-  // A member of etcd tells only its members, and one of an earlier release also its position: the
-  // fields `phase` and `leads`. If its member list needs credentials, it tells none of that. Then
-  // `name` is its client URL, and `phase` is `serving` unless it says that it has no leader.
-  enum class Detail : std::uint8_t { none, members, position, all };
+  // A member of etcd tells only its members. If its member list needs credentials, it tells not
+  // even those. Then `name` is its client URL, and `phase` is `serving` unless it says that it has
+  // no leader.
+  enum class Detail : std::uint8_t { none, members, all };
   enum class Phase : std::uint8_t {
     claiming,  // it has not started yet, and wants to
     yielding,  // it has not started, and will not before it has claimed and asked again

@@ -218,18 +218,13 @@ Step Joiner::judge_namesake(const Member& old) {
   if (!is_here && old.id == machine_.name_taken_by) {
     return wait(has_name + ", and was running when this machine first tried to join" + if_gone);
   }
-  // A leader of an earlier release tells no silence. But it cannot reach a member whose address
-  // this process has had all the time.
-  if (leader() == nullptr || (leader()->detail != Running::Detail::all && !is_here)) {
+  if (leader() == nullptr) {
     return wait(has_name +
                 ", and is removed only if it is unreachable, but the leader cannot confirm that: " +
-                "it does not respond at its peer URL, or is etcd or an earlier release" + if_gone);
+                "it does not respond at its peer URL, or is etcd" + if_gone);
   }
   const auto needed = is_here ? machine_.silence_here() : machine_.silence_elsewhere();
-  const bool is_unreachable = leader()->detail == Running::Detail::all
-                                  ? contact != nullptr && contact->silent >= needed
-                                  : asked_at_ >= begun_at_ + needed;
-  if (!is_unreachable) {
+  if (contact == nullptr || contact->silent < needed) {
     const auto seconds = std::chrono::ceil<std::chrono::seconds>(needed).count();
     return wait(has_name + "; waiting to see whether that member stays unreachable for " +
                 std::to_string(seconds) + " s" + if_gone);
@@ -255,7 +250,6 @@ std::optional<Step> Joiner::hindrance_after_removal(const Member& old) const {
   if (holder != nullptr && holder != &old) {
     return is_unstarted_self(*holder) ? std::nullopt : std::optional{wait_for_url(*holder)};
   }
-  if (leader()->detail != Running::Detail::all) return {};
   const auto staying = std::ranges::count_if(leader()->members, [&](const Member& each) {
     const membership::Contact* const contact = contact_with(each.id);
     const bool is_passing = each.auto_promote && contact != nullptr && contact->is_heard &&
@@ -299,13 +293,12 @@ Step Joiner::judge_unstarted(const Member& own) {
   }
   // The messages of an earlier process need a moment to arrive.
   const membership::Contact* const contact = contact_with(own.id);
-  const bool is_quiet = leader()->detail != Running::Detail::all ||
-                        (contact != nullptr && contact->silent >= machine_.election_timeout);
+  const bool is_quiet = contact != nullptr && contact->silent >= machine_.election_timeout;
   if (!is_quiet || asked_at_ < begun_at_ + machine_.election_timeout) {
     return wait(was_added + "; checking that it has never run");
   }
   const bool may_have_voted = machine_.may_have_founded && !own.is_learner;
-  if (!may_have_voted && (contact == nullptr || !contact->has_acknowledged)) {
+  if (!may_have_voted && !contact->has_acknowledged) {
     // A deposed leader may still count the acknowledgements of an earlier process with this id.
     // Begin in the present leader's term, so that the member ignores the deposed leader.
     return enter(list_->cluster, own.id, leader()->leads);

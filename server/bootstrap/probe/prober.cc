@@ -16,7 +16,6 @@
 #include "common/text/dialed_url.h"
 #include "common/text/hex.h"
 #include "server/bootstrap/probe/wire.h"
-#include "server/peer/base/position.h"
 #include "server/peer/clients/member_lists.h"
 
 namespace quorate::bootstrap {
@@ -33,7 +32,7 @@ struct Target {
   Url url;
   int family = 0;
   std::optional<Address> address{};
-  bool is_other_member = false;  // of etcd or an earlier release, which lack the probe's routes
+  bool is_other_member = false;  // of etcd, which lacks the probe's routes
   std::string error = kTooLate;
   std::optional<bool> has_leader{};  // by its metrics
   MemberId member{};                 // likewise
@@ -112,17 +111,6 @@ std::optional<Running> member_in(const http::Response& response, const Url& aske
     running.name = member.name;
   }
   return running;
-}
-
-void add_position(const http::Response& response, Running& running) {
-  for (const membership::Member& member : running.members) {
-    const auto position = peer::parse_position(response, running.cluster, member.id);
-    if (!position) continue;
-    running.detail = Running::Detail::position;
-    running.member = member.id;
-    running.phase = position->is_serving ? Running::Phase::serving : Running::Phase::started;
-    running.leads = position->leads;
-  }
 }
 
 }  // namespace
@@ -279,9 +267,6 @@ struct Prober::State {
       if (!running) return;
       reading.report = Report{{}, std::move(*running)};
       follow(reading);
-      get_from_peer(url, peer::kPositionPath, [&reading](const auto& position) {
-        if (position) add_position(*position, std::get<Running>(reading.report->state));
-      });
     });
   }
 
@@ -309,8 +294,8 @@ struct Prober::State {
     return "two machines claim the peer URL " + url + "; give each its own name and URLs";
   }
 
-  // The peer URL at which a member of etcd or of an earlier release was read, or null. If its
-  // client port tells only its id, a member list may have led to its peer port.
+  // The peer URL at which a member of etcd was read, or null. If its client port tells only its id,
+  // a member list may have led to its peer port.
   [[nodiscard]] const Url* peer_url_of_other(const Target& target) const {
     if (target.address) {
       return readings.at(target.address->peer_url).report ? &target.address->peer_url : nullptr;

@@ -52,19 +52,12 @@ Object contact_json(const std::pair<const MemberId, membership::Contact>& each) 
       .add("hasAcknowledged", each.second.has_acknowledged);
 }
 
-// Earlier releases read the first five fields.
 Object running_json(const Running& running) {
-  std::vector<MemberId> started;
-  for (const membership::Member& member : running.members) {
-    if (!member.client_urls.empty()) started.push_back(member.id);
-  }
   const auto member_json = [](const auto& each) { return json::Raw{membership::to_json(each)}; };
   return Object{}
       .add("cluster", to_hex(running.cluster))
       .add("name", running.name)
       .add("peerURLs", url_texts(running.peer_urls))
-      .add("hasLeader", running.leader != MemberId{})
-      .add("started", json::each(started, kHex))
       .add("member", to_hex(running.member))
       .add("phase", kPhaseNames.at(static_cast<std::size_t>(running.phase)))
       .add("members", json::each(running.members, member_json))

@@ -31,8 +31,7 @@ struct Report {
 
 [[nodiscard]] std::string to_json(const Address& address);
 [[nodiscard]] std::string to_json(const Report& report);
-// These return nothing for a malformed text, and for the shorter report of an earlier release's
-// member.
+// These return nothing for a malformed text.
 [[nodiscard]] std::optional<Address> parse_address(std::string_view text);
 [[nodiscard]] std::optional<Report> parse_report(std::string_view text);
 

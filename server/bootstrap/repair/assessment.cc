@@ -80,10 +80,8 @@ Assessment count_voters(const Running& leader, MemberId self, const std::vector<
     append(member.client_urls, go.client_urls);
   }
   if (serving > voters / 2) return go;
-  return waiting(
-      "only " + std::to_string(serving) + " of " + std::to_string(voters) +
-      " voters are serving besides this member; etcd members and earlier releases do not count" +
-      kIfLost);
+  return waiting("only " + std::to_string(serving) + " of " + std::to_string(voters) +
+                 " voters are serving besides this member; etcd members do not count" + kIfLost);
 }
 
 // The member joins again by its name and its flags, and only after it has given up its files.

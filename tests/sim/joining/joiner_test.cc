@@ -94,9 +94,6 @@ TEST_CASE("a joiner takes the silence only from the present leader") {
   SUBCASE("the leader is deposed") {
     scene.leader.leads = Term{6};
   }
-  SUBCASE("the leader runs an earlier release") {
-    scene.leader.detail = Running::Detail::position;
-  }
   SUBCASE("the leader has only begun to listen") {
     scene.leader.contacts[kOld] = {};
   }

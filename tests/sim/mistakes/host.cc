@@ -130,17 +130,12 @@ bootstrap::Self World::self_of(const Host& host) const {
 Running World::report_of(const Host& host) const {
   Running all = self_of(host).report;
   if (host.release == Release::current) return all;
-  Running told{.cluster = all.cluster,
-               .member = all.member,
-               .name = all.name,
-               .peer_urls = all.peer_urls,
-               .detail = Running::Detail::members,
-               .members = all.members};
-  if (host.release == Release::etcd) return told;
-  told.detail = Running::Detail::position;
-  told.phase = all.phase;
-  told.leads = all.leads;
-  return told;
+  return {.cluster = all.cluster,
+          .member = all.member,
+          .name = all.name,
+          .peer_urls = all.peer_urls,
+          .detail = Running::Detail::members,
+          .members = all.members};
 }
 
 std::optional<bootstrap::Probe> World::probe(Host& host, std::vector<Url> also) {

@@ -95,8 +95,8 @@ struct Process {
   std::map<MemberId, std::pair<Instant, bool>> heard{};  // when, and whether at all
 };
 
-// `earlier` and `etcd` make no decision at their start, and tell less in a probe.
-enum class Release : std::uint8_t { current, earlier, etcd };
+// `etcd` makes no decision at its start, and tells less in a probe.
+enum class Release : std::uint8_t { current, etcd };
 
 struct Host {
   int team = 0;  // the cluster that the operator means

@@ -36,22 +36,22 @@ void World::add_team(int team) {
     if (is_large) voters += rng_.below(3);
     replicas = is_large ? rng_.below(2) : 1 + rng_.below(2);
   }
-  const Release release = rng_.chance(1, 2) ? Release::earlier : Release::etcd;
   const bool has_join =
       layout == Layout::voters || (layout == Layout::sole_voter && rng_.chance(1, 2));
   // The last machine does not exist until it is made as a clone or a twin.
   for (std::uint64_t i = 0; i <= voters + replicas; ++i) {
     const std::string name = "m" + std::to_string(i);
     const bool is_replica = i >= voters && i < voters + replicas;
-    hosts_.push_back({.team = team,
-                      .name = name,
-                      .url = Url::parse("http://" + name + "." + token_of(team) + ":2380").value(),
-                      .exists = i < voters + replicas,
-                      .release = layout == Layout::older && i < voters ? release : Release::current,
-                      .has_join = has_join || i >= voters || (layout == Layout::grown && i > 0),
-                      .is_in_join = !is_replica,
-                      .expected = is_replica ? 0 : std::min<std::size_t>(voters, 3),
-                      .is_read_replica = is_replica});
+    hosts_.push_back(
+        {.team = team,
+         .name = name,
+         .url = Url::parse("http://" + name + "." + token_of(team) + ":2380").value(),
+         .exists = i < voters + replicas,
+         .release = layout == Layout::older && i < voters ? Release::etcd : Release::current,
+         .has_join = has_join || i >= voters || (layout == Layout::grown && i > 0),
+         .is_in_join = !is_replica,
+         .expected = is_replica ? 0 : std::min<std::size_t>(voters, 3),
+         .is_read_replica = is_replica});
   }
 }
 

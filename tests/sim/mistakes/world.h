@@ -28,7 +28,7 @@ enum class Layout : std::uint8_t {
   voters,      // three to five, with --bootstrap-expect
   sole_voter,  // with a standby. Without --join, it comes back empty with its old ids.
   grown,       // three to five voters. The first has no --join, and the others have joined it.
-  older,       // three voters of etcd or an earlier release, which the operator upgrades in turn
+  older,       // three voters of etcd, which the operator upgrades in turn
 };
 
 class World {

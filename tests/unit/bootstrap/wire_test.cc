@@ -34,11 +34,6 @@ TEST_CASE("a member that reports the default token as its cluster's name has no 
   CHECK(std::get<Running>(parse_report(to_json(report)).value().state).cluster_name.empty());
 }
 
-TEST_CASE("the report of a release before 0.2 is not a report, so the probe asks for /members") {
-  CHECK_FALSE(parse_report(R"({"process":"7","running":{"cluster":"c1","name":"m1",)"
-                           R"("peerURLs":["http://m1:2380"],"hasLeader":true,"started":["a1"]}})"));
-}
-
 TEST_CASE("a report with a wrong character anywhere does not end the process") {
   const std::string sound = to_json(running_report());
   int refused = 0;

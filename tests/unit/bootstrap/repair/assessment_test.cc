@@ -101,9 +101,8 @@ TEST_CASE("a corrupt leader that still runs does not count for the quorum") {
   CHECK(scene.kind() == Kind::wait);
 }
 
-TEST_CASE("a member that tells no position does not count for the quorum") {
+TEST_CASE("a member of etcd does not count for the quorum") {
   Scene scene{3};
-  scene.witnesses[1].detail = Running::Detail::position;
   CHECK(scene.kind() == Kind::repair);
   scene.witnesses[1].detail = Running::Detail::members;
   CHECK(scene.kind() == Kind::wait);

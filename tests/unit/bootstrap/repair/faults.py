@@ -15,7 +15,7 @@ FAULTS = [
     ("the corrupt member serves", "member.id == self)", "false)"),
     ("a learner serves", "member.is_learner || !serves", "!serves"),
     ("a starting member serves", "each.phase == Running::Phase::serving", "true"),
-    ("a member without a position serves", "each.detail != Running::Detail::members", "true"),
+    ("a member of etcd serves", "each.detail != Running::Detail::members", "true"),
     ("a member of another cluster serves", "each.cluster == leader.cluster", "true"),
     ("any cluster fits", "other.cluster == *facts.cluster", "true"),
     ("a name alone tells the cluster", "member.peer_urls == facts.peer_urls;", "true;"),

@@ -8,14 +8,9 @@
 #include "common/fs/posix_disk.h"
 #include "common/text/comma_list.h"
 #include "common/text/text_encoding.h"
-#include "server/datadir/etcd/take_over.h"
 
 namespace quorate::bootstrap {
 namespace {
-
-std::filesystem::path ignored_join_in(const datadir::Layout& place) {
-  return place.member / "ignored-join";
-}
 
 std::optional<std::string> line_in(const std::filesystem::path& file) {
   PosixDisk disk;
@@ -28,24 +23,15 @@ std::optional<std::string> line_in(const std::filesystem::path& file) {
 
 }  // namespace
 
-NameFiles::NameFiles(const datadir::Layout& place)
-    : place_{place}, is_from_etcd_{datadir::etcd::has_etcd_data(place)} {}
-
 void NameFiles::store(std::string_view token, Self& self) const {
   PosixDisk disk;
   self.report.cluster_name = cluster_name_in(token);
-  Status done = remove_durably(disk, ignored_join_in(place_));
-  if (done) done = write_durably(disk, place_.cluster_name, self.report.cluster_name + '\n');
+  const Status done = write_durably(disk, place_.cluster_name, self.report.cluster_name + '\n');
   if (!done) throw std::runtime_error{done.error().message};
 }
 
 void NameFiles::load(Self& self) const {
-  const auto name = line_in(place_.cluster_name);
-  self.report.cluster_name = cluster_name_in(name.value_or(""));
-  if (is_from_etcd_ && !name) store({}, self);  // etcd has no --join that it could have ignored
-  if (self.data != Self::Data::used || self.report.join.empty() || is_from_etcd_) return;
-  self.has_ignored_join =
-      !name || line_in(ignored_join_in(place_)) == join_commas(self.report.join);
+  self.report.cluster_name = cluster_name_in(line_in(place_.cluster_name).value_or(""));
 }
 
 void NameFiles::note_start(const Self& self, const Log& log) const {
@@ -58,15 +44,6 @@ void NameFiles::note_start(const Self& self, const Log& log) const {
               {"advice", "To name the cluster, write the token into " +
                              place_.cluster_name.string() + " on each member, and restart it."}});
   }
-  if (shape_of(me) != Shape::single || line_in(place_.cluster_name)) return;
-  // In this order, so that a crash in between leaves a directory that still counts as old.
-  PosixDisk disk;
-  Status done;
-  if (self.has_ignored_join) {
-    done = write_durably(disk, ignored_join_in(place_), join_commas(me.join) + '\n');
-  }
-  if (done) done = write_durably(disk, place_.cluster_name, "\n");
-  if (!done) log.warn("failed to record the upgrade", {{"error", done.error().message}});
 }
 
 }  // namespace quorate::bootstrap

@@ -135,8 +135,6 @@ OF_INVARIANTS = [
     (FACTS, "an unknown server is a stranger", "return Kind::unknown;", "return Kind::stranger;"),
     (GROUPS, "an unknown server always has a leader",
      "return member.phase == Running::Phase::serving;", "return true;"),
-    (FACTS, "an upgraded single server waits for its --join",
-     "if (self.has_ignored_join) return false;", ""),
     (REPORT, "the default token is a name", 'text == kDefaultToken ? "" : text', "text"),
 ]
 

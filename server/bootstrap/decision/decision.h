@@ -39,8 +39,6 @@ struct Self {
   std::set<MemberId> overruled{};    // from the last decision of this process
   // The peer URLs of a member that has taken this machine for another member of its cluster.
   std::vector<Url> caller{};
-  // A single server that has run under a release before 0.2, which ignored --join.
-  bool has_ignored_join = false;
 
   [[nodiscard]] bool has_data() const { return data != Data::none && data != Data::listed; }
 };

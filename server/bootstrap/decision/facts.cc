@@ -42,7 +42,6 @@ bool is_unsure(const Self& self, const Probe& probe) {
     return false;
   }
   if (self.data != Self::Data::used) return true;
-  if (self.has_ignored_join) return false;
   return !has_url(me.members[0], me.peer_urls) ||
          std::ranges::count(probe.listed, me.peer_urls.at(0)) == 0;
 }

@@ -118,21 +118,6 @@ class UsedDirectories(Case):
         b.spawn(join_flag([a, b]))
         await_voters(a, "ab")
 
-    def test_an_upgraded_server_goes_on_with_the_join_that_its_release_has_ignored(self):
-        a, absent, other = self.single(), self.member("b"), self.member("c")
-        a.put("colour", "green")
-        a.stop()
-        a.flags.remove(f"--initial-cluster=a={a.peer_url}")
-        a.spawn(join_flag([absent]))
-        await_said(a, "(rule join-unreachable)")
-        a.kill()
-        os.remove(name_file(a))  # as a release before 0.2 leaves the directory
-        for _ in range(2):
-            self.assertEqual(a.start(join_flag([absent])).get("colour"), "green")
-            a.stop()
-        a.spawn(join_flag([other]))
-        await_said(a, "has no response from " + other.url)
-
     def unused_in_its_own_list(self, other):
         member = self.member("b").start()
         member.stop()

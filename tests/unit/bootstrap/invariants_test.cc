@@ -194,8 +194,7 @@ constexpr std::array kOfSplitBrain{
               [](O o) {
                 const bool is_first =
                     o.it.what == What::unreachable_and_me && o.me.oddity <= Mine::named;
-                const bool may_serve =
-                    o.me.self.data == Data::used && (is_first || o.me.oddity == Mine::ignored_join);
+                const bool may_serve = o.me.self.data == Data::used && is_first;
                 return o.is(may_serve ? Action::start : Action::wait);
               }},
     Invariant{"a member that has yielded claims again before it starts",

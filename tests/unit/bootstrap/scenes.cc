@@ -69,10 +69,9 @@ bool add_oddity(Own& own) {
   if (own.oddity == Oddity::overruled) self.overruled = {MemberId{2}};
   self.was_forced = own.oddity == Oddity::was_forced;
   self.expected = own.oddity == Oddity::expects_others ? 3 : 0;
-  self.has_ignored_join = own.oddity == Oddity::ignored_join;
   self.is_rejected = own.oddity >= Oddity::rejected;
   if (self.was_forced) return self.report.is_forced;
-  if (self.expected > 0 || self.has_ignored_join) return is_starting && own.list == List::single;
+  if (self.expected > 0) return is_starting && own.list == List::single;
   return self.is_rejected ? !is_starting : is_starting || own.oddity <= Oddity::other_url;
 }
 

@@ -40,7 +40,6 @@ struct Own {
     flags_of_peer,
     was_forced,
     expects_others,
-    ignored_join,
     rejected,
     overruled,  // it is rejected, but has outlived the forced member 2
   };

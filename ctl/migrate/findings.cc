@@ -38,8 +38,6 @@ const char* name_of(Kind kind) {
   switch (kind) {
     case Kind::etcd:
       return "etcd";
-    case Kind::earlier_quorate:
-      return "earlier quorate";
     case Kind::quorate:
       return "quorate";
     case Kind::unknown:
@@ -265,7 +263,7 @@ std::vector<std::string> notes(const Probe& probe) {
 const MemberFacts* next_to_move(const Probe& probe) {
   const MemberFacts* next = nullptr;
   for (const MemberFacts& each : probe.members) {
-    if (each.kind != Kind::etcd && each.kind != Kind::earlier_quorate) continue;
+    if (each.kind != Kind::etcd) continue;
     if (next == nullptr || next->is_leader) next = &each;
   }
   return next;
@@ -273,9 +271,9 @@ const MemberFacts* next_to_move(const Probe& probe) {
 
 std::string next_step(const Probe& probe) {
   if (const MemberFacts* const next = next_to_move(probe)) {
-    return fmt::format("Next: stop {} on {}, start {} there with the same flags, and check again.",
-                       next->kind == Kind::etcd ? "etcd" : "the earlier quorate", next->name,
-                       next->kind == Kind::etcd ? "quorate" : "this release");
+    return fmt::format(
+        "Next: stop etcd on {}, start quorate there with the same flags, and check again.",
+        next->name);
   }
   if (has_kind(probe, Kind::unknown)) {
     return "Next: start quorate on each member that still runs etcd, one after the other. Then run "

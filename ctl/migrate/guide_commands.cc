@@ -137,9 +137,8 @@ std::unique_ptr<Command> make_finish() {
       About{.use = "finish",
             .summary = "Raise the cluster version, which prevents a rollback to an older etcd",
             .description = "Raises the cluster version to the newest that Quorate speaks. An older "
-                           "etcd or Quorate 0.1\n"
-                           "can then no longer join. All members must run Quorate 0.2 or "
-                           "later, and `migrate check`\n"
+                           "etcd can then no\n"
+                           "longer join. All members must run Quorate, and `migrate check`\n"
                            "must pass. `downgrade enable` lowers the version again, one step at a "
                            "time.",
             .examples = "  quoratectl migrate finish",

@@ -9,7 +9,6 @@
 
 #include "common/client/errors.h"
 #include "common/json/reader.h"
-#include "common/version.h"
 #include "ctl/shell/io/progress_line.h"
 #include "ctl/shell/text/shown.h"
 #include "ctl/v3/client/http_get.h"
@@ -28,7 +27,6 @@ constexpr std::chrono::milliseconds kConnectingPause{100};
 Kind kind_in(const std::string& metrics) {
   const auto has = [&](const std::string& text) { return metrics.find(text) != std::string::npos; };
   if (has("\nquorate_version{")) return Kind::quorate;
-  if (has(fmt::format("server_go_version=\"{}\"", kGoVersion))) return Kind::earlier_quorate;
   return has("\netcd_server_version{") ? Kind::etcd : Kind::unknown;
 }
 

@@ -19,7 +19,6 @@ namespace quorate::ctl::migrate {
 enum class Kind : std::uint8_t {
   unknown,
   etcd,
-  earlier_quorate,  // a release that cannot follow the cluster to a newer version
   quorate,
 };
 

@@ -110,8 +110,7 @@ bool Contacts::is_unreachable(std::uint64_t member) const {
   if (overview->leader() != leader) return false;
   for (const quoratepb::MemberView& view : overview->members()) {
     if (view.id() != member) continue;
-    // A leader before 0.2 tells only whether it is connected.
-    return view.silence_known() ? view.silent_ms() >= kUnreachableMs : !view.connected();
+    return view.silence_known() && view.silent_ms() >= kUnreachableMs;
   }
   return false;
 }

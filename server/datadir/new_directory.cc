@@ -49,9 +49,9 @@ fs::path real_path(const fs::path& path) {
 }
 
 // True for names that a new volume has, or that remain after `member` was deleted. The server keeps
-// the certificates of --auto-tls in `fixtures`. Earlier releases built in `member.part`.
+// the certificates of --auto-tls in `fixtures`.
 bool is_no_data(const std::string& name) {
-  return name == "lost+found" || name == "LOCK" || name == "fixtures" || name == "member.part" ||
+  return name == "lost+found" || name == "LOCK" || name == "fixtures" ||
          name.ends_with(kUnfinishedEnding) || name.starts_with(kScratchPrefix);
 }
 
@@ -228,10 +228,8 @@ Status move_late_log(const Layout& place) {
   if (!fs::exists(place.backend, ignored)) return {};
   const fs::path moving = place.wal / kMovingLog;
   if (!wal::Wal::exists(disk, place.wal)) {
-    const std::pair<fs::path, fs::path> moves[] = {
-        {part_of(place.wal / "log"), moving},
-        {part_of(place.wal), place.wal},
-        {with_ending(place.wal, ".part"), place.wal}};  // of earlier releases
+    const std::pair<fs::path, fs::path> moves[] = {{part_of(place.wal / "log"), moving},
+                                                   {part_of(place.wal), place.wal}};
     for (const auto& [from, to] : moves) {
       if (!wal::Wal::exists(disk, from)) continue;
       if (const Status renamed = rename_durably(disk, from, to); !renamed) return renamed;

@@ -85,9 +85,6 @@ TEST_CASE("a log in another place moves with its directory, at the next start at
   // Simulate a crash after the data directory was put in place and before the log was.
   fs::path part = dir.path() / "log.quorate.part";
   SUBCASE("the new directory is beside its final place") {}
-  SUBCASE("an earlier release has left the directory") {
-    part = dir.path() / "log.part";
-  }
   SUBCASE("the directory is on a volume") {
     part = dir.path() / "log" / "log.quorate.part";
   }

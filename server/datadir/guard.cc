@@ -24,7 +24,7 @@ namespace {
 constexpr std::string_view kLinkTarget = backend::kBackendFromLink;
 // etcd writes this file to test its access to `snap`, and exits if a directory has the name.
 constexpr const char* kAccessProbe = "snap/.touch";
-// Only append to this text: write_guard_file() completes a file that has its beginning.
+// Only append to this text: is_guard_file() knows a file by its beginning.
 constexpr std::string_view kGuardText =
     "This is a data directory of Quorate. This file keeps etcd from starting in it.\n"
     "To go back to etcd, run: quoratectl migrate to-etcd --data-dir DIR\n"
@@ -78,11 +78,11 @@ bool have_same_bytes(const fs::path& one, const fs::path& other) {
   return true;
 }
 
-Status write_guard_file(const fs::path& snap) {
+// A crash may have left only the beginning of the text.
+bool is_guard_file(const fs::path& snap) {
   PosixDisk disk;
   const auto text = read_small_file(disk, snap, kGuardText.size());
-  if (!text || *text == kGuardText || !kGuardText.starts_with(text->value_or(""))) return {};
-  return create_durably(disk, snap, kGuardText);
+  return text && kGuardText.starts_with(text->value_or(""));
 }
 
 // A crash leaves at worst a directory without the link, which the next start adds.
@@ -106,8 +106,7 @@ Status write_guard_link(const fs::path& snap) {
   }
   if (const Status removed = remove_durably(disk, link); !removed) return removed;
   if (backend::make_symbolic_link(table)) return disk.sync_dir(snap);
-  // File systems without links report that in many ways. A full disk is no reason for the file,
-  // which would stay for good.
+  // File systems without links report that in many ways. A full disk is no reason for the file.
   const Error error = link_error(link, errno);
   if (error.code == Code::resource_exhausted) return error;
   ::rmdir(probe.c_str());
@@ -176,8 +175,12 @@ Status check_not_overwritten(const Layout& layout) {
 Status write_guard(const fs::path& member) {
   const fs::path snap = member / "snap";
   const fs::file_type type = own_type_of(snap);
-  if (type == fs::file_type::regular) return write_guard_file(snap);
-  if (type != fs::file_type::directory && type != fs::file_type::not_found) return {};
+  if (type == fs::file_type::regular && is_guard_file(snap)) {
+    PosixDisk disk;
+    if (const Status removed = remove_durably(disk, snap); !removed) return removed;
+  } else if (type != fs::file_type::directory && type != fs::file_type::not_found) {
+    return {};
+  }
   return write_guard_link(snap);
 }
 

@@ -6,9 +6,8 @@
 //
 // Start scripts for etcd remove a member whose snap/db is missing, and backup scripts copy it. So
 // the usual form is a hard link (server/backend/sqlite/backend_link.h). Where that cannot be
-// made, the link is symbolic, as it always was in 0.7.0. The probe serves until the link is made.
-// Releases before 0.7 mistake the link for etcd's database and refuse to start. So a directory that
-// has the file keeps it. A file system without links also gets the file.
+// made, the link is symbolic. The probe serves until the link is made. A file system without links
+// gets the file, and each start tries to replace the file with the link.
 #pragma once
 
 #include <filesystem>

@@ -204,24 +204,6 @@ class PlainTextTest(MemberCase):
         self.assertEqual(members[0].get("secret/1"), "cipher..")
         self.assertEqual(files_with_secret(self.directory), set())
 
-    def test_the_file_snap_says_where_the_values_are(self):
-        member = self.single()
-        snap = pathlib.Path(member.directory, "member", "snap")
-        member.stop()
-        shutil.rmtree(snap)
-        snap.touch()  # a directory of an earlier release keeps this file
-        member.start()
-        text = snap.read_text()
-        self.assertRegex(text, r"(?s)table\.db.*quoratectl snapshot save")
-        of_earlier_releases = (
-            "This is a data directory of Quorate. This file keeps etcd from starting in it.\n"
-            "To go back to etcd, run: quoratectl migrate to-etcd --data-dir DIR\n")
-        for found, left in ((of_earlier_releases, text), (text, text), ("a note", "a note")):
-            member.stop()
-            snap.write_text(found)
-            member.start()
-            self.assertEqual(snap.read_text(), left)
-
 
 if __name__ == "__main__":
     main()

@@ -468,6 +468,20 @@ class DbLinkTest(SnapshotCase):
         member.start()
         for guard in ("first", "a/member/snap", "b/member/snap"):
             self.assertIn(b"keeps etcd from starting", self.read(guard))
+        member.stop()
+        member.start()
+        self.assertRegex(self.read("a/member/snap"), rb"(?s)table\.db.*quoratectl snapshot save")
+
+    def test_a_start_replaces_the_guard_file_with_the_link_but_keeps_another_file(self):
+        member = self.stopped()
+        for text in (b"", b"This is a data directory of Quorate.", b"a note"):
+            shutil.rmtree(self.path("a/member/snap"))
+            self.write("a/member/snap", text)
+            self.assertEqual(member.start().get("colour"), "blue")
+            if text != b"a note":
+                self.assert_link()
+            member.stop()
+        self.assertEqual(self.read("a/member/snap"), b"a note")
 
     def test_the_link_is_symbolic_while_no_hard_link_can_be_made(self):
         member = self.stopped()

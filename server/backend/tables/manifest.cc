@@ -17,16 +17,12 @@ constexpr std::string_view kAccept = "accept";
 constexpr std::size_t kNumbersOfRelease02 = 3;
 constexpr std::size_t kManifestNumbers = 11;
 
-// Every release writes the term with each batch. Only two writes can come before that: a compaction
-// that goes on after a restart, and checksums for older rows. Our own writer ignores triggers.
+// Our own writer ignores triggers. had_manifest() looks for the first one, to notice a lost
+// manifest. With the second one, a row that was edited with sqlite3 voids the manifest.
 constexpr const char* kCreateTriggers = R"sql(
   CREATE TRIGGER IF NOT EXISTS void_on_batch AFTER UPDATE ON meta WHEN new.key = 'term'
   BEGIN UPDATE meta SET value = 'void' WHERE key = 'quorate_moment'; END;
   CREATE TRIGGER IF NOT EXISTS void_on_update AFTER UPDATE ON revisions
-  BEGIN UPDATE meta SET value = 'void' WHERE key = 'quorate_moment'; END;
-  CREATE TRIGGER IF NOT EXISTS void_on_compaction AFTER DELETE ON revisions
-  WHEN (SELECT value FROM meta WHERE key = 'scheduledCompactRev') >
-    coalesce((SELECT value FROM meta WHERE key = 'finishedCompactRev'), x'')
   BEGIN UPDATE meta SET value = 'void' WHERE key = 'quorate_moment'; END;
 )sql";
 

@@ -49,7 +49,7 @@ def delete_under_release_02(member, rows):
     member.stop()
     manifest = member.sqlite("SELECT value FROM meta WHERE key = 'quorate_moment'")
     member.sqlite("DROP TRIGGER void_on_batch; DROP TRIGGER void_on_update; "
-                  f"DROP TRIGGER void_on_compaction; DELETE FROM revisions WHERE {rows}; "
+                  f"DELETE FROM revisions WHERE {rows}; "
                   f"UPDATE meta SET value = '{' '.join(manifest.split()[:3])}' "
                   "WHERE key = 'quorate_moment'")
 

@@ -26,7 +26,7 @@ using Outcome = Verification::Outcome;
 // What every earlier release does in each batch.
 constexpr const char* kBatchOfEarlierRelease = "UPDATE meta SET value = 1 WHERE key = 'term';";
 constexpr const char* kNeverHadManifest =
-    "DROP TRIGGER void_on_batch; DROP TRIGGER void_on_update; DROP TRIGGER void_on_compaction;";
+    "DROP TRIGGER void_on_batch; DROP TRIGGER void_on_update;";
 
 // Ten rows, of which a compaction has dropped the second, and something in every other table.
 struct FilledBackend {
@@ -197,12 +197,6 @@ TEST_CASE_FIXTURE(FilledBackend, "the writes of an earlier release are not corru
   const std::string compaction = "DELETE FROM revisions WHERE row = 3;";
   SUBCASE("a compaction and a revoked lease") {
     edit(kBatchOfEarlierRelease + compaction + "DELETE FROM lease");
-  }
-  SUBCASE("a compaction that goes on before the first batch") {
-    replica::BackendBatch batch = batch_of({}, 3);
-    batch.changes = {{replica::Bucket::meta, "finishedCompactRev", std::nullopt}};
-    (void)BackendWriter{options_for(path)}.write({batch});
-    edit(compaction);
   }
   SUBCASE("a compaction by a release before 0.2, after release 0.2") {
     become_release_02();

@@ -432,8 +432,8 @@ class Chart(unittest.TestCase):
         self.assertEqual([each["name"] for each in ports], ["tcp-c", "tcp-c", "tcp-p", "http-m"])
         self.assertEqual(objects["ServiceMonitor/shop-quorate"]["spec"]["endpoints"][0]["port"],
                          "http-m")
-        self.assertEqual(self.pod(self.render({"serviceAccountName": "own"}))["serviceAccountName"],
-                         "own")
+        own = self.render({"serviceAccount": {"name": "own"}})
+        self.assertEqual(self.pod(own)["serviceAccountName"], "own")
 
     def test_the_network_policy_leaves_the_peer_port_to_the_members(self):
         for allows_all in (True, False):

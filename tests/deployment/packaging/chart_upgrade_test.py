@@ -168,20 +168,12 @@ class Upgrade(unittest.TestCase):
             with self.subTest(before=before, after=after):
                 self.assert_outcome(self.installed("RRR", **before), after, refusal)
 
-    def test_a_parent_with_the_first_chart_must_keep_its_claims(self):
-        def claims(**annotations):
-            return {"PersistentVolumeClaim/": {"items": [
-                {"metadata": {"name": name, "annotations": each}}
-                for name, each in annotations.items()]}}
-        own = {"meta.helm.sh/release-name": "shop"}
+    def test_a_parent_with_the_first_chart_must_upgrade_to_0_9_first(self):
         live = self.installed("RRR")
-        self.assert_outcome(live | claims(orders=own), {}, "")
+        self.assert_outcome(live, {}, "")
         del live["StatefulSet/shop-quorate"]["metadata"]["annotations"]
         for values in ({}, {"replicaCount": 0}):
-            self.assert_outcome(live | claims(orders=own), values, "pvc orders helm.sh/resource")
-        self.assert_outcome(live | claims(orders=own | {"helm.sh/resource-policy": "keep"},
-                                          data=None, other={"meta.helm.sh/release-name": "b"}),
-                            {}, "")
+            self.assert_outcome(live, values, "Upgrade to chart 0.9.0 first")
 
     def test_no_member_starts_before_the_restore_has_succeeded(self):
         live = self.installed("", **RESTORE)

@@ -56,8 +56,7 @@ kustomize.toolkit.fluxcd.io/prune: disabled
 
 {{- define "quorate.serviceAccountName" -}}
 {{- $usual := .Values.serviceAccount.create | default false | ternary (include "quorate.fullname" .) "default" }}
-{{- $older := ne (toString .Values.serviceAccountName) "default" | ternary .Values.serviceAccountName "" }}
-{{- coalesce .Values.serviceAccount.name $older $usual }}
+{{- .Values.serviceAccount.name | default $usual }}
 {{- end }}
 
 {{- /* The label `job` in Prometheus. The alerts and the dashboard look for "quorate" in it. */}}

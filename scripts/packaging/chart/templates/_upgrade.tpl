@@ -92,12 +92,7 @@ parent's objects. They now get their own names back, and Helm deletes the former
 {{- $args := (first $set.spec.template.spec.containers).args | default list | join " " }}
 {{- $isFirstChart := and (contains "--bootstrap-expect=" $args) (not (hasKey ($set.metadata.annotations | default dict) "checksum/pod")) }}
 {{- if and $isFirstChart (contains "/charts/" $root.Template.BasePath) }}
-{{- range (include "quorate.lookup" (list $root "v1" "PersistentVolumeClaim" "") | fromJson).items }}
-{{- $annotations := .metadata.annotations | default dict }}
-{{- if and (eq (get $annotations "meta.helm.sh/release-name") $root.Release.Name) (ne (get $annotations "helm.sh/resource-policy") "keep") }}
-This upgrade may rename the parent's objects, and delete the PVC {{ .metadata.name }}. Run `kubectl annotate --overwrite -n {{ $root.Release.Namespace }} pvc {{ .metadata.name }} helm.sh/resource-policy=keep`, and see "Upgrade to 0.3" in docs/upgrade.md.
-{{- end }}
-{{- end }}
+The installed chart has version 0.2.0, so this upgrade may delete the parent's PVCs. Upgrade to chart 0.9.0 first, as its docs/upgrade.md describes.
 {{- end }}
 {{- end }}
 

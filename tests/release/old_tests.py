@@ -22,7 +22,7 @@ from release.subject import Subject, run_logged
 from release.trees import CTL, SERVER, WAL_DUMP, CannotRun, Tree
 
 PROGRAMS = (SERVER, CTL, WAL_DUMP)
-FOLDERS = ("/tests/system/", "/tests/ctl/", "/tests/process/")  # the last two: until 0.6
+FOLDER = "/tests/system/"
 EXAMPLES = "readme"
 TIMEOUT_MULTIPLIER = 4
 TESTS_PER_CPU = 3  # most tests wait for servers
@@ -38,11 +38,10 @@ def _rig_of(release: Tree) -> Tree:
 
 
 def _tests_of(rig: Tree) -> dict[str, Path]:
-    """Returns the default tests in FOLDERS that start a program, each with its executable."""
+    """Returns the default tests in FOLDER that start a program, each with its executable."""
     tests = json.loads((rig.built / "meson-info/intro-tests.json").read_text())
     return {test["name"]: Path(test["cmd"][0]) for test in tests
-            if any(folder in word.removeprefix(str(rig.source))
-                   for folder in FOLDERS for word in test["cmd"])
+            if any(FOLDER in word.removeprefix(str(rig.source)) for word in test["cmd"])
             and any(target.endswith(("@quorate@exe", "@quoratectl@exe"))
                     for target in test["depends"])
             and not any(suite.endswith(":on-demand") for suite in test["suite"])}

@@ -2,8 +2,6 @@
 
 import contextlib
 import json
-import os
-import shutil
 import tempfile
 import time
 
@@ -32,12 +30,6 @@ class ClusterMember(Member):
     def use(self, program):
         """Sets the program for later starts."""
         self.program = program
-
-    def prepare_rollback(self):
-        """The step of docs/upgrade-earlier.md for a release before 0.7."""
-        snap = os.path.join(self.directory, "member", "snap")
-        if os.path.isdir(snap):
-            shutil.rmtree(snap)
 
 
 def make_members(program, directory, names, *flags):

@@ -4,7 +4,7 @@ standard "restricted". The pods are real members (kubelet.py), and must lose no 
     scripts/test tests/deployment/kubernetes/helm_test.py [--kubernetes DIR] [--logs DIR]
         [--old-server PROGRAM] [STEP...]
 
---old-server is the server of the first chart's release. Without it, that chart runs this server.
+--old-server is the server of the previous release. Without it, its chart runs this server.
 
 Needs root, and helm, etcd and MinIO as scripts/test provides them. Without --kubernetes, micromamba
 installs the programs from conda-forge into build/kubernetes. All else runs in namespaces that reach
@@ -28,6 +28,7 @@ from kubelet import HOST, KUBECTL, WAIT_SECONDS, ControlPlane, Kubelet
 from kubernetes_test import Manual, expect
 from programs import installed_programs
 from pod_client import LOAD, Client
+from release import previous
 from support import cluster_network, object_store, own_names
 from support.certificates import issue, make_ca
 from support.encoding import b64
@@ -37,8 +38,6 @@ from support.program import skip
 from support.waiting import Wrong, wait_for
 
 TESTS = Path(__file__).resolve().parent.parent
-BEFORE_THE_CHART = "e9a2fd61"  # a commit with the statefulset.yaml that people have installed
-FIRST_CHART = "75b2e983"  # a commit with the chart that people have installed
 DNS_CACHE_SECONDS = 6  # long enough for an update that does not wait to outrun it
 
 
@@ -224,12 +223,12 @@ class Operator:
                  WAIT_SECONDS, pause=0.5)
         return client.check("quorate", 3)
 
-    def upgrade_from_the_first_chart_and_roll_back(self):
+    def upgrade_from_the_previous_chart_and_roll_back(self):
         self.enter("earlier")
         client = self.client("quorate-headless", "earlier", password="secret")
-        self.run(f"mkdir first; git -C {self.args.source} archive {FIRST_CHART}:scripts/packaging"
-                 "/chart | tar -x -C first\n"
-                 "helm install quorate first --wait --set image.repository=localhost/old "
+        self.run(f"mkdir previous; git -C {self.args.source} archive {previous.COMMIT}:scripts/"
+                 "packaging/chart | tar -x -C previous\n"
+                 "helm install quorate previous --wait --set image.repository=localhost/old "
                  "--set auth.rbac.create=true,auth.rbac.rootPassword=secret")
         before = client.check("quorate", 3)
         for script in ("helm upgrade quorate scripts/packaging/chart --reuse-values --wait "
@@ -462,16 +461,16 @@ class Operator:
         expect(client.check("shop-etcd", 3) == before, "the move has replaced a member")
         self.run("helm uninstall shop --wait")
 
-    def apply_the_manifest_over_the_earlier_one(self):
+    def apply_the_manifest_over_the_previous_one(self):
         self.enter("plain")
         manifest, await_pods = "scripts/packaging/statefulset.yaml", (
             "kubectl rollout status statefulset quorate")
-        self.run(f"git -C {self.args.source} show {BEFORE_THE_CHART}:{manifest} >old.yaml\n"
+        self.run(f"git -C {self.args.source} show {previous.COMMIT}:{manifest} |\n"
+                 "sed s,localhost/quorate,localhost/old, >old.yaml\n"
                  f"kubectl apply -f old.yaml\n{await_pods}")
         client = self.client("quorate-members", "plain")
         before, pods = client.check("quorate", 3), self.kubelet.pods()
         with client.keeping_the_quorum():
-            self.run(Manual(self.args.source, "docs/upgrade-earlier.md").block("kubectl label pod"))
             self.run(f"kubectl apply -f {manifest}\n{await_pods}")
         expect(client.check("quorate", 3) == before, "the new manifest has replaced a member")
         expect(not set(pods.values()) & set(self.kubelet.pods().values()), "an old pod is left")
@@ -481,11 +480,11 @@ class Operator:
         self.run("helm lint --strict scripts/packaging/chart")
         for step in (self.default_release, self.first_install_with_a_wrong_image,
                      self.ten_updates_beside_a_dns_cache,
-                     self.upgrade_from_the_first_chart_and_roll_back,
+                     self.upgrade_from_the_previous_chart_and_roll_back,
                      self.no_change_takes_the_cluster_down, self.restore_a_file,
                      self.as_argo_cd_runs_it, self.five_members_refuse_three_pods,
                      self.one_member_grows_and_is_closed, self.closed_release,
-                     self.move_from_etcd, self.apply_the_manifest_over_the_earlier_one):
+                     self.move_from_etcd, self.apply_the_manifest_over_the_previous_one):
             if not self.args.steps or step.__name__ in self.args.steps:
                 begin = time.monotonic()
                 step()

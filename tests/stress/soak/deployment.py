@@ -79,7 +79,6 @@ class Deployment:
         if self.switch:
             self.switch.start()
         for machine in self.machines:
-            machine.old_program = old_server
             machine.cpus = random.Random(f"{seed} cpus {machine.name}").choice(CPUS)
             self._configure(machine)
 

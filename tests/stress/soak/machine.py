@@ -43,7 +43,6 @@ class Life:
     process: subprocess.Popen[bytes]
     log_offset: int
     has_data: bool  # at its start
-    is_old_release: bool
     is_told_to_end: bool = False
     ended: float | None = None
     begun: float = field(default_factory=time.monotonic)
@@ -68,7 +67,6 @@ class Machine(cluster_network.Machine):
         self.use_peer_port(PEER_PORTS[0])
         self.audit_log = Path(self._disk, "audit.jsonl")
         self.backup_dir = directory / f"{name}.backups"
-        self.old_program: str | None = None
         self.etcd_command: list[str] = []  # if it runs etcd: the program, and flags of its own
         self.compaction_flags: tuple[str, ...] = BY_TIME
         self.is_replica = False
@@ -138,19 +136,15 @@ class Machine(cluster_network.Machine):
             if self.is_in_service and not self._holds and rest >= RESTART_SECONDS:
                 offset = os.path.getsize(self.log_file) if life else 0
                 has_data = os.path.exists(self.backend)
-                if self.program == self.old_program:
-                    self.prepare_rollback()
                 self.spawn(start_new_session=True)  # Linux shares the CPUs among sessions
-                self.life = Life(self.process, offset, has_data, self.program == self.old_program)
+                self.life = Life(self.process, offset, has_data)
 
     def _judge_exit(self, life: Life) -> None:
         with open(self.log_file, "rb") as file:
             file.seek(life.log_offset)
             log = file.read().decode(errors="replace")
         status = life.process.returncode
-        # An earlier release loses the cause if two threads abort at once.
-        has_cause = life.is_old_release or bool(FAILED_WRITE.search(log))
-        is_documented = (status == -signal.SIGABRT and has_cause
+        is_documented = (status == -signal.SIGABRT and FAILED_WRITE.search(log) is not None
                          and life.begun < self.disk_errors_until
                          and life.last_running < self.disk_errors_until + STOP_SECONDS)
         is_bug = status in CRASHES and not is_documented

@@ -1,4 +1,4 @@
-"""A cluster of an earlier release gets a rolling upgrade while clients write, read and watch.
+"""A cluster of the previous release gets a rolling upgrade while clients write, read and watch.
 Half way, members of both releases lead, send each other snapshots and change the members.
 
     scripts/test tests/system/cluster/upgrade_test.py [--old PROGRAM] [--seed N]
@@ -6,12 +6,12 @@ Half way, members of both releases lead, send each other snapshots and change th
 Without --old, the release is built from the repository's history, in build/releases.
 """
 
-import os
 import re
 import sys
 import time
 
 from cluster_faults_test import stored_keys
+from release import previous
 from release.trees import SERVER, release_tree
 from support.clients.cluster_clients import Crowd
 from support.cluster import SILENT_SECONDS, lead, start_all
@@ -19,7 +19,6 @@ from support.cluster_member import await_same_hash, change_members, temporary_cl
 from support.program import arguments
 from support.waiting import Wrong, wait_for
 
-RELEASE = "dadbfc6"
 DECIDED = r'"cluster-version":"(3\.[5-9])'
 RAISE_VERSION = 1000  # the action of `migrate finish`
 
@@ -49,7 +48,7 @@ def catch_up_by_snapshot(member, program, leader, members, crowd):
     lead(leader, members)
     before = member.log().count("applied snapshot")
     member.kill()
-    # See await_silent(). Early releases do not report the silence, and trim only at a write.
+    # See await_silent(). The clients go on writing meanwhile.
     silent_from = time.monotonic() + SILENT_SECONDS
     while time.monotonic() < silent_from:
         crowd.await_writes(100)
@@ -69,7 +68,6 @@ def run(members, old, new, seed):
     crowd = Crowd(members, seed)
     crowd.await_writes()
     first, second, third = members
-    has_guard = os.path.exists(os.path.join(third.directory, "member", "snap"))
     restart(first, new, crowd)
     catch_up_by_snapshot(second, old, first, members, crowd)
     catch_up_by_snapshot(first, new, second, members, crowd)
@@ -82,8 +80,6 @@ def run(members, old, new, seed):
     lead(third, members)
     restart(third, new, crowd)
     lead(first, members)
-    if not has_guard:  # an early build of 0.1.0; other directories roll back as they are
-        third.prepare_rollback()
     restart(third, old, crowd)  # a rollback is still possible
     restart(third, new, crowd)
     raised = first.another_connection().ask("maintenance/downgrade", {"action": RAISE_VERSION})
@@ -101,7 +97,6 @@ def run(members, old, new, seed):
 def roll_back_new_directory(member, old):
     member.start().put("colour", "blue")
     member.stop()
-    member.prepare_rollback()
     member.use(old)
     if member.start().get("colour") != "blue":
         raise Wrong("the rollback of a new directory has lost its key")
@@ -109,12 +104,11 @@ def roll_back_new_directory(member, old):
 
 def main():
     args = arguments(has_seed=True, old="")
-    old = args.old or release_tree(RELEASE).program(SERVER)
+    old = args.old or release_tree(previous.COMMIT).program(SERVER)
     with temporary_cluster(old, "abc", "--snapshot-catchup-entries=10") as members:
         run(members, old, args.server, args.seed)
-    if args.old:  # RELEASE may not read a new backend
-        with temporary_cluster(args.server, "a") as members:
-            roll_back_new_directory(members[0], old)
+    with temporary_cluster(args.server, "a") as members:
+        roll_back_new_directory(members[0], old)
 
 
 if __name__ == "__main__":

@@ -7,7 +7,6 @@ Neither archive of a running member gets a gap without a cause."""
 
 import contextlib
 import functools
-import json
 import math
 import random
 import re
@@ -77,8 +76,7 @@ class BackupCheck:
         moment = asked - min(ages.values()) - SLACK_SECONDS
         promised = self._history.floor_at(moment)
         promise = f"the ages {ages} promise revision {promised}"
-        self._restore(promise, BUCKET, f"--identity={self._deployment.identity}",
-                      *self._choice_of_history())
+        self._restore(promise, BUCKET, f"--identity={self._deployment.identity}")
         self._verify_restore(promise, promised, moment)
 
     def verify_gaps(self) -> None:
@@ -126,7 +124,7 @@ class BackupCheck:
         """A start may find a gap from the crash before it. So a process that began in a storm is
         judged from the next calm on."""
         life = machine.life
-        if not life or life.is_old_release:
+        if not life:
             return
         with open(machine.log_file, "rb") as file:
             log = file.read()
@@ -186,20 +184,6 @@ class BackupCheck:
             if done.returncode == 0:
                 return
         raise Violation("backups", f"{promise}, but the restore fails: {done.stderr}")
-
-    def _choice_of_history(self) -> list[str]:
-        """An older release may split the history. An operator then takes the one that reaches
-        furthest."""
-        if not self._deployment.old_server:
-            return []
-        done = self._deployment.ctl("snapshot", "ls", BUCKET, "-w", "json")
-        histories = json.loads(done.stdout)["histories"] if done.returncode == 0 else []
-        if len(histories) < 2:
-            return []
-        self._deployment.timeline.count("restores that needed --history")
-        newest = max(histories, key=lambda history: max(
-            (span["to"]["revision"] for span in history["spans"]), default=0))
-        return [f"--history={newest['history']}"]
 
     def _restored_state(self) -> Restored:
         with contextlib.closing(sqlite3.connect(self._target / "member" / "table.db")) as backend:

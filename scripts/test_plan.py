@@ -22,7 +22,7 @@ from typing import Any
 PROGRAMS = {
     "npm_clients": ["by_host_name", "npm_etcd3_*", "revoked_clients"],
     "need_nginx": ["by_host_name"],
-    "object_store": ["alerts_fire", "bucket_*", "helm", "restore_point", "soak*"],
+    "object_store": ["alerts_fire", "bucket_*", "helm", "old_data", "restore_point", "soak*"],
     "need_rclone": ["rclone", "cloud_drive"],
     "need_helm": ["chart*", "helm"],
     "need_chromium": ["ui_*"],

@@ -126,7 +126,7 @@ process_tests = {
   'cluster/rollout' : {},
   'cluster/stale_reads' : {'timeout' : 300},
   'cluster/undialable_leader' : {'timeout' : 180},
-  'cluster/upgrade' : {'timeout' : 1200, 'suite' : 'on-demand'},  # builds an earlier release
+  'cluster/upgrade' : {'timeout' : 1200, 'suite' : 'on-demand'},  # builds the previous release
   'cluster/versions' : {'args' : with_ctl, 'timeout' : 300},
   'cluster/v2_reads' : {'args' : with_ctl},
   'cluster/without_quorum' : {'args' : with_ctl, 'timeout' : 180},
@@ -167,7 +167,7 @@ process_tests = {
   'inspect/times' : {'timeout' : 180},
   'lifecycle/exit' : {},
   'lifecycle/hardened' : {'args' : with_ctl, 'timeout' : 300},
-  'lifecycle/old_data' : {},
+  'lifecycle/old_data' : {'args' : with_ctl, 'timeout' : 600},
   'lifecycle/plain_text' : {'args' : with_ctl, 'timeout' : 180},
   'lifecycle/readiness' : {'timeout' : 180},
   'lifecycle/saved_index' : {},

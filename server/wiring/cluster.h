@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -77,6 +78,7 @@ class Cluster {
 
  private:
   void restore_state();
+  void warn_of_old_releases();
   [[nodiscard]] std::uint64_t heartbeats_at_rest() const;
   void removed();
   void request_stop();
@@ -100,6 +102,7 @@ class Cluster {
   SpaceAlarm space_alarm_;
   Defragmenter defragmenter_;
   DiskMonitor disk_monitor_;
+  std::map<MemberId, EventLoop::Instant> release_asked_;  // by the beginning of the connection
   ClusterWatch watch_;
   bool has_stopped_ = false;
   bool is_removed_ = false;

@@ -119,6 +119,7 @@ process_tests = {
   'cluster/members' : {'args' : with_ctl, 'timeout' : 180},
   'cluster/metrics' : {'name' : 'metrics_process'},
   'cluster/mixed_cluster' : {'timeout' : 180},
+  'cluster/old_peer' : {},
   'cluster/one_down' : {'timeout' : 300},
   'cluster/racing_changes' : {'timeout' : 300},
   'cluster/recovery' : {'args' : with_ctl, 'timeout' : 180},

@@ -85,8 +85,7 @@ Result<std::int64_t> TimeFlag::revision(Client& client, Deadline deadline,
                              "command, and give it to --{}",
                              local_time(*wanted), why, revision_flag_)};
   };
-  if (!*bounds)
-    return unknown("the server is etcd or an earlier release, and records no timestamps");
+  if (!*bounds) return unknown("the server is etcd, and records no timestamps");
   const auto [earliest, latest, compacted] = **bounds;
   if (latest < compacted) {
     return Error{Code::out_of_range,

@@ -49,7 +49,7 @@ Outcome<pb::MemberAddResponse> add_auto_promoted(Context& context,
     if (!knows) return knows.error();
     if (*knows) continue;
     return Failure{kExitError,
-                   fmt::format("the member {} runs etcd or an earlier release, and would not "
+                   fmt::format("the member {} runs etcd, and would not "
                                "promote the learner; nothing was changed. Use --learner, and "
                                "`member promote` once the new member runs",
                                shell_word(member.name()))};

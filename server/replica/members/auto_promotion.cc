@@ -124,8 +124,8 @@ void AutoPromotion::warn_if_forgotten() {
   }
   core_.log.warn(
       "the leader has not promoted this learner; it waits while a voter is unreachable, which "
-      "`quoratectl status` shows, or while its quota is too small; etcd and earlier releases never "
-      "promote automatically, so with those run the command; a read replica needs --read-replica "
+      "`quoratectl status` shows, or while its quota is too small; etcd never "
+      "promotes automatically, so with etcd run the command; a read replica needs --read-replica "
       "at each start instead",
       {{"leader-member-id", to_hex(leader)}, {"command", command}});
 }

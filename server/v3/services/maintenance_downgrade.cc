@@ -42,8 +42,7 @@ Status check_only_quorate(const replica::Replica& replica) {
     if (member.command_level >= membership::kCommandLevel) continue;
     return refuse(Code::failed_precondition,
                   "member " + to_hex(member.id) +
-                      " runs etcd or an earlier Quorate, or has not started; start it with this "
-                      "release of Quorate, or remove it");
+                      " runs etcd, or has not started; start it with Quorate, or remove it");
   }
   return {};
 }

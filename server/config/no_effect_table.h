@@ -27,7 +27,7 @@ inline constexpr NoEffect kNoEffect[] = {
     {"list-cache-bytes", "Lists read their values from the system's page cache."},
     {"StopGRPCServiceOnDefrag", "The server keeps serving while it defragments."},
     {"initial-election-tick-advance",
-     "A single member elects itself at once; others wait for an election timeout."},
+     "A single member elects itself at once, and a restart of all voters needs no timeout."},
     {"raft-read-timeout raft-write-timeout", "Peer connections have fixed timeouts."},
     {"socket-reuse-address socket-reuse-port",
      "The server always listens with SO_REUSEADDR and never with SO_REUSEPORT."},

@@ -29,7 +29,7 @@ namespace quorate::raft {
 // A follower has one of these from its first evidence until it hears a leader.
 class Failover {
  public:
-  // `leader` is nobody if the follower has known none for an election timeout.
+  // `leader` is nobody if the follower has known none for an election timeout, or since its start.
   explicit Failover(MemberId leader) : leader_{leader} {}
 
   void on_peer_gone(Core& core, MemberId peer);

@@ -37,7 +37,10 @@ bool Follower::tick(Core& core) {
 }
 
 void Follower::on_peer_gone(Core& core, MemberId peer) {
-  if (!core.config.has_failover || leader_ == MemberId{}) return;
+  if (!core.config.has_failover) return;
+  // A log of term 1 is restored or new. The guards of a start need the whole timeout for those.
+  const bool may_follow_restart = peer == MemberId{} && core.log.last_term() > Term{1};
+  if (leader_ == MemberId{} && !may_follow_restart) return;
   if (peer == leader_ || failover_) lose_leader().on_peer_gone(core, peer);
 }
 

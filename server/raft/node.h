@@ -108,6 +108,7 @@ struct Unreachable {  // a message to this peer was lost
   MemberId peer;
 };
 // The process of this peer seems to have ended. The report may be false, and may be repeated.
+// Nobody stands for the unknown leader before this node's start: all voters seem to have restarted.
 struct PeerGone {
   MemberId peer;
 };

@@ -13,6 +13,16 @@ namespace {
 // this member stands for election all the same.
 constexpr std::uint64_t kTimeoutsMax = 4;
 
+// True if this member knows no leader, and each other voter has responded, but never as serving.
+bool are_all_starting(const raft::Node& node,
+                      const std::map<MemberId, std::uint64_t>& serves_until_tick) {
+  const auto is_starting = [&](MemberId voter) {
+    const auto found = serves_until_tick.find(voter);
+    return voter == node.id() || (found != serves_until_tick.end() && found->second == 0);
+  };
+  return node.leader() == MemberId{} && std::ranges::all_of(node.conf_state().voters, is_starting);
+}
+
 }  // namespace
 
 void StartGuard::tick() {
@@ -41,8 +51,18 @@ void StartGuard::ask(MemberId voter) {
     } else if (core_.consensus.node().is_founding()) {
       found_data(voter);
     }
-    if (!position.is_serving) return;
-    serves_until_tick_[voter] = core_.ticks.now() + core_.config.raft.election_ticks;
+    if (position.is_serving) {
+      serves_until_tick_[voter] = core_.ticks.now() + core_.config.raft.election_ticks;
+    } else if (position.leads == Term{}) {
+      // A member that has voted says so only once. Otherwise the voters of a slow candidate would
+      // agree on the next one. A member without a vote may have entered a later term meanwhile.
+      const bool is_news = serves_until_tick_.try_emplace(voter, 0).second;
+      const raft::Node& node = core_.consensus.node();
+      if ((is_news || node.hard_state().vote == MemberId{}) &&
+          are_all_starting(node, serves_until_tick_)) {
+        core_.consensus.gone(MemberId{});
+      }
+    }
   });
 }
 

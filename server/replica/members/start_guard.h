@@ -8,6 +8,9 @@
 // - A majority serves without it. Example: members 1 and 2 were restored and serve, and member 3
 //   starts with its old data. It has the longest log, and would replay it over the restored data.
 //   A true member may be needed as the next leader, so this case ends soon after that majority.
+//
+// If the positions show that all voters are starting, no leader can be left. The member then takes
+// part in a failover at once (server/raft/failover.h), which deposes nobody if that is wrong.
 #pragma once
 
 #include <map>
@@ -36,9 +39,10 @@ class StartGuard {
 
   Core core_;
   PeerPort& peers_;
-  std::set<MemberId> asked_;                             // the voters that have yet to respond
-  std::set<MemberId> holders_;                           // of data, by their last response
-  std::map<MemberId, std::uint64_t> serves_until_tick_;  // a voter counts as serving until then
+  std::set<MemberId> asked_;    // the voters that have yet to respond
+  std::set<MemberId> holders_;  // of data, by their last response
+  // A voter counts as serving until then. 0: it has only responded as a starting member.
+  std::map<MemberId, std::uint64_t> serves_until_tick_;
 };
 
 }  // namespace quorate::replica

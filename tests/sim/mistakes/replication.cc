@@ -144,7 +144,8 @@ bool World::send_entries(Host& leader, Host& host, Match& match) {
 void World::miss_leader(Host& host) {
   std::optional<Follower>& follower = host.process->follower;
   if (!follower || ++follower->silent_ticks > 3 * kElectionTicks) return;
-  if (rng_.chance(1, 2)) step(host, raft::PeerGone{follower->node.leader()});
+  const MemberId leader = follower->node.leader();
+  if (rng_.chance(1, 2) && leader != MemberId{}) step(host, raft::PeerGone{leader});
   step(host, raft::Tick{});
 }
 

@@ -230,3 +230,56 @@ TEST_CASE("a candidate expects a leader only for a moment") {
   cluster.tick(n2, 3);
   CHECK_FALSE(cluster.node(n2).expects_leader());
 }
+
+namespace {
+
+// The members have entries of term 2, and start again. Before, n2 has led.
+Cluster restarted(const std::vector<MemberId>& ids, bool pre_vote) {
+  Cluster cluster = with_failover(3, pre_vote);
+  cluster.step(n1, TransferAsked{n2});
+  cluster.stabilize();
+  REQUIRE(cluster.leader() == n2);
+  for (const MemberId id : ids) cluster.restart(id);
+  return cluster;
+}
+
+void report_restart(Cluster& cluster, const std::vector<MemberId>& to) {
+  for (const MemberId id : to) {
+    cluster.step(id, PeerGone{});
+    cluster.stabilize();
+  }
+}
+
+}  // namespace
+
+TEST_CASE("members that have all restarted elect a leader without a tick, in any order") {
+  for (const bool pre_vote : {true, false}) {
+    std::vector<MemberId> order{n1, n2, n3};
+    do {
+      Cluster cluster = restarted(order, pre_vote);
+      report_restart(cluster, order);
+      REQUIRE(cluster.leader() == n1);
+      CHECK(cluster.node(n1).term() == Term{3});
+      CHECK(cluster.node(n1).was_elected_early());
+    } while (std::ranges::next_permutation(order).found);
+  }
+}
+
+TEST_CASE("a false report of a restart of all members disturbs no leader") {
+  for (const bool pre_vote : {true, false}) {
+    Cluster cluster = restarted({n1}, pre_vote);
+    report_restart(cluster, {n1, n2, n3});
+    tick_together(cluster, {n1}, 5);
+    tick_together(cluster, {n1, n2, n3}, 30);
+    check_successor(cluster, n2);
+    CHECK(cluster.node(n1).leader() == n2);
+  }
+}
+
+TEST_CASE("members with only entries of term 1, as after a restore, wait for the timeout") {
+  Cluster cluster = with_failover(3);
+  for (const MemberId id : {n1, n2, n3}) cluster.restart(id);
+  report_restart(cluster, {n1, n2, n3});
+  tick_together(cluster, {n1, n2, n3}, static_cast<int>(Config{}.election_ticks) - 1);
+  CHECK(cluster.leader() == MemberId{});
+}

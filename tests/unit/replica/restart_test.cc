@@ -1,9 +1,14 @@
 // Members that crash at any moment and restart from their disk.
+#include <algorithm>
+#include <optional>
+#include <utility>
+
 #include <doctest/doctest.h>
 
 #include "common/rng.h"
 #include "tests/unit/common/test_seed.h"
 #include "tests/unit/replica/hand_member.h"
+#include "tests/unit/replica/three_members.h"
 
 using namespace quorate;
 using namespace quorate::replica;
@@ -134,4 +139,86 @@ TEST_CASE("after random crashes, every acknowledged write is there at its revisi
     }
     CHECK(responded > 10);
   }
+}
+
+namespace {
+
+// A follower of member 2 that has restarted, and has asked the other voters for their positions.
+struct RestartedVoter {
+  RestartedVoter() {
+    follow(member);
+    member.run();
+    member.options.config.raft.has_failover = true;
+    member.restart();
+    member.run_without_backend();
+    member.peers.sent.clear();
+  }
+
+  bool has_asked_for_votes() {
+    member.run_without_backend();
+    return std::ranges::count(std::exchange(member.peers.sent, {}), raft::MessageType::pre_vote,
+                              &raft::Message::type) > 0;
+  }
+
+  HandMember member{one_of_three()};
+  const std::optional<Position> starting = Position{};
+};
+
+}  // namespace
+
+TEST_CASE_FIXTURE(RestartedVoter, "a member seeks a leader at once if all voters are starting") {
+  member.peers.respond(2, starting);
+  CHECK_FALSE(has_asked_for_votes());
+  member.peers.respond(3, starting);
+  CHECK(has_asked_for_votes());
+  CHECK(member.replica->node().term() == Term{2});
+}
+
+TEST_CASE_FIXTURE(RestartedVoter, "a member waits for the timeout unless all voters are starting") {
+  Position position;
+  Result<std::optional<Position>> response = std::optional<Position>{};
+  SUBCASE("one runs etcd") {}
+  SUBCASE("one is unreachable") {
+    response = Error{Code::unavailable, "connection refused"};
+  }
+  SUBCASE("one serves") {
+    position.is_serving = true;
+    response = std::optional{position};
+  }
+  SUBCASE("one leads, but does not serve yet") {
+    position.leads = Term{2};
+    response = std::optional{position};
+  }
+  for (std::uint32_t tick = 3; tick < member.options.config.raft.election_ticks; ++tick) {
+    member.peers.respond(2, starting);
+    member.peers.respond(3, response);
+    member.tick();
+    CHECK_FALSE(has_asked_for_votes());
+  }
+}
+
+TEST_CASE_FIXTURE(RestartedVoter, "a starting member that has voted gives its candidate time") {
+  for (const std::uint64_t voter : {2, 3}) member.peers.respond(voter, starting);
+  REQUIRE(has_asked_for_votes());
+  raft::Message request = from_leader(raft::MessageType::vote, 2, 3);
+  request.log_term = Term{2};
+  request.index = member.replica->node().last_index();
+  member.replica->receive(request);
+  REQUIRE(member.replica->node().hard_state().vote == MemberId{2});
+  member.tick();
+  for (const std::uint64_t voter : {2, 3}) member.peers.respond(voter, starting);
+  CHECK_FALSE(has_asked_for_votes());
+}
+
+TEST_CASE_FIXTURE(RestartedVoter,
+                  "a starting member that learns a later term seeks a leader again") {
+  for (const std::uint64_t voter : {2, 3}) member.peers.respond(voter, starting);
+  REQUIRE(has_asked_for_votes());
+  raft::Message refusal = from_leader(raft::MessageType::pre_vote_response, 2, 3);
+  refusal.reject = true;
+  member.replica->receive(refusal);
+  member.tick();
+  REQUIRE_FALSE(has_asked_for_votes());
+  member.peers.respond(2, starting);
+  CHECK(has_asked_for_votes());
 }

@@ -29,7 +29,7 @@ Error no_scratch_in(const fs::path& parent) {
 }  // namespace
 
 // The lock gets its name only once it is held. A directory without that name is never deleted by
-// another process: it is still being made, or belongs to a release before 0.4.
+// another process: it may still be being made.
 Result<ScratchDirectory> ScratchDirectory::create_in(const fs::path& parent) {
   remove_abandoned(parent);
   std::string name = (parent / kScratchPrefix).string() + "XXXXXX";

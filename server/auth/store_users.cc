@@ -61,7 +61,7 @@ Status Store::apply(const etcdserverpb::AuthUserChangePasswordRequest& request) 
     user.password_hash = std::move(*hash);
   }
   save_user(request.name());
-  bump_revision();  // even for the same hash, as on members of etcd and of earlier releases
+  bump_revision();  // even for the same hash, as on members of etcd
   if (is_same) return {};
   user.password_since = revision_;
   tokens_.forget_user(request.name());

@@ -83,8 +83,7 @@ DirectoryLock::DirectoryLock(const Layout& place)
       is_in_use_{keeps_readers_out(of_directory_) || keeps_readers_out(of_log_)} {}
 
 // The holder deletes the file before it lets go. A process that has opened the file by then gets a
-// lock that excludes nobody, so it looks whether the file still has its name. Releases before 0.4
-// do not look, but WAL/LOCK still keeps their servers out.
+// lock that excludes nobody, so it looks whether the file still has its name.
 Result<std::unique_ptr<ExclusiveLock>> ExclusiveLock::take(const Layout& place) {
   constexpr int kAttemptsMax = 10;
   constexpr int kFlags = O_RDWR | O_CREAT | O_CLOEXEC;

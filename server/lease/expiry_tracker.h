@@ -33,8 +33,8 @@ struct ExpiryOptions {
   // The most revokes that are proposed and not yet applied. It limits how far a mass expiry delays
   // other writes: at 500, clients with a thousand writes under way keep most of their rate.
   std::size_t revokes_in_flight_max = 500;
-  // No lease runs for less. etcd and earlier releases write shorter TTLs into the log, and tell
-  // their clients shortest_ttl().
+  // No lease runs for less. etcd writes shorter TTLs into the log, and tells its clients
+  // shortest_ttl().
   std::int64_t ttl_min = 1;
 };
 

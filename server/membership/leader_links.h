@@ -39,7 +39,7 @@ struct LinkView {
   MemberId leader;
   std::set<MemberId> voters{};
   std::set<MemberId> learners{};
-  std::map<MemberId, LinkReport> reports{};  // etcd and releases before 0.8 give none
+  std::map<MemberId, LinkReport> reports{};  // etcd gives none
 };
 
 // The voter that should lead instead, or the zero id. The leader stays unless a voter cannot dial

@@ -24,8 +24,8 @@ namespace quorate::membership {
 struct MemberChange {
   Member member;
   bool is_promotion = false;
-  // For a new learner: the proposer's --max-learners, so that every member decides alike. etcd and
-  // earlier releases neither write nor read it.
+  // For a new learner: the proposer's --max-learners, so that every member decides alike. etcd
+  // neither writes nor reads it.
   std::optional<std::size_t> learners_max{};
 };
 [[nodiscard]] std::string to_json(const MemberChange& change);

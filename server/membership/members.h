@@ -31,7 +31,7 @@ struct Member {
   // Decides only what is proposed, never what an entry does: snapshots from etcd lack it.
   unsigned command_level = 0;
   // The leader promotes this learner once it keeps up. Like the level, the mark decides only what
-  // is proposed: etcd and earlier releases drop it.
+  // is proposed: etcd drops it.
   bool auto_promote = false;
   // This learner runs with --read-replica. It publishes the mark with its level, and the mark too
   // decides only what is proposed.

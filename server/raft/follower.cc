@@ -137,8 +137,8 @@ void Follower::on_append(Core& core, const Message& append) {
 }
 
 void Follower::refuse(Core& core, const Message& append) {
-  // If the leader cannot go back, etcd and earlier releases repeat a refused append at once. So the
-  // same refusal leaves only once between two heartbeats.
+  // If the leader cannot go back, etcd repeats a refused append at once. So the same refusal leaves
+  // only once between two heartbeats.
   const bool is_repeated = refused_ && refused_->previous == append.index;
   refused_ = Refused{append.index, append.commit};
   if (is_repeated) return;

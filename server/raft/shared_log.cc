@@ -106,7 +106,7 @@ void ReadGate::ask(Core& core, MemberId leader, const SharedBytes& context) {
   core.send({.type = MessageType::read_index, .to = leader, .entries = {{.data = context}}});
 }
 
-// etcd and earlier releases respond to any sender, also to one that is not a member.
+// etcd responds to any sender, also to one that is not a member.
 void ReadGate::on_response(Core& core, MemberId leader, const Message& response) {
   const SharedBytes& context = response.entries.front().data;
   const auto question = std::ranges::find(core.questions, context, &Question::context);

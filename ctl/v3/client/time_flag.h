@@ -19,7 +19,7 @@ struct RevisionBounds {
   std::int64_t latest = 0;
   std::int64_t compacted = 0;
 };
-// Nothing from etcd or an earlier release. An error's message is ready for the user.
+// Nothing from etcd. An error's message is ready for the user.
 Result<std::optional<RevisionBounds>> revision_bounds(Client& client, std::chrono::sys_seconds time,
                                                       Deadline deadline);
 

@@ -8,9 +8,8 @@
 // before it, and a later release may add numbers there. A transaction updates the checksums by what
 // it removes and adds, and never computes them anew: that would make corruption look right.
 //
-// Earlier releases may write to the file after a rollback, and their writes are not corruption.
-// Release 0.2 replaces the line with its first three numbers. For the releases before it, triggers
-// replace the line with "void". The next write of this release then adopts what it finds.
+// A file that release 0.2 wrote last has only the first three numbers. One that 0.1 wrote last has
+// no line, or the word "void". Neither is corruption: the next write adopts what it finds.
 #pragma once
 
 #include <cstdint>

@@ -80,7 +80,7 @@ struct ServerFlag {
   Target target;
   std::string help;  // empty for an obsolete flag, which the help does not describe
   Group group;
-  // The spelling of earlier releases ("experimental-.."); setting both is refused.
+  // The spelling of older etcd releases ("experimental-.."); setting both is refused.
   std::string old_name{};
   // In the configuration file: "" = under its name, kNotInFile, or a path "map/key".
   std::string file_key{};

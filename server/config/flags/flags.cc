@@ -18,7 +18,7 @@ ServerFlag not_in_file(ServerFlag flag) {
   return at(std::string{kNotInFile}, std::move(flag));
 }
 
-// Adds the name that a flag had in earlier releases.
+// Adds the name that a flag had in older etcd releases.
 ServerFlag renamed(std::string old_name, ServerFlag flag) {
   flag.old_name = std::move(old_name);
   return flag;
@@ -501,7 +501,7 @@ Flags gate_flags(Config& c) {
   return flags;
 }
 
-// Flags of old releases. All but --debug have no effect.
+// Flags of old etcd releases. All but --debug have no effect.
 Flags old_flags(Config& c) {
   constexpr Group g = Group::old;
   using Form = Nowhere::Form;

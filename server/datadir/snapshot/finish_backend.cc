@@ -45,7 +45,7 @@ Status check_backend(const std::filesystem::path& path, const raft::SnapshotMeta
   backend::Database backend{path.string(), backend::Database::Access::scan};
   backend.stop_when(is_cancelled);
   if (!backend::has_own_format(backend)) return corrupt_backend("it has another format");
-  backend::verify_backend(backend);  // a leader of an earlier release has verified less
+  backend::verify_backend(backend);
   const backend::SnapshotMeta meta = backend::meta_of(backend);
   const auto conf = replica::parse_conf_state(meta.conf_state);
   if (!conf) return corrupt_backend(conf.error().message);

@@ -8,7 +8,7 @@
 //
 // Each pair of count and code is a run of revisions with one author. The code is an Author::Kind,
 // or Kind::user plus the index of a name. The CRC covers the rest and the block's first revision.
-// A row that fails it is dropped. Revisions that an earlier release applied are in no run, or in
+// A row that fails it is dropped. Revisions that were stored without an author are in no run, or in
 // an unknown one. So an author may be unknown, but it is never wrong.
 #pragma once
 

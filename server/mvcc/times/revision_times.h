@@ -2,7 +2,7 @@
 // response of etcd's API depends on it.
 //
 // Each span names its last revision too. So a revision that was applied without a time, such as by
-// an earlier release, lies in no span, and never takes the time of a neighbour.
+// etcd, lies in no span, and never takes the time of a neighbour.
 //
 // A revision without a time can still have a mark: a second by which it existed, such as that of
 // the member's start. The mark tells the revision at the times from then to the next change.

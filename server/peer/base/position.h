@@ -1,4 +1,4 @@
-// GET /members/position: how far a member has come. etcd and earlier releases respond with 404.
+// GET /members/position: how far a member has come. etcd responds with 404.
 //
 //   {"cluster_id":1,"member_id":2,"applied_index":9,"revision":4,"compact_revision":-1,
 //    "has_first_entry":true,"is_serving":true,"leads_term":2,"last_index":9,

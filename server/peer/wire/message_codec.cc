@@ -18,8 +18,7 @@ using wire::Snapshot;
 using wire::SnapshotMetadata;
 using wire::Type;
 
-// The message type of a pinned proposal. It is ours; etcd and earlier releases ignore such a
-// message.
+// The message type of a pinned proposal. It is ours; etcd ignores such a message.
 constexpr std::uint64_t kPinnedProposal = 81;
 
 // ---- Writing. All fields here are below 16, so that each tag has one byte.

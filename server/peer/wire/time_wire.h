@@ -15,7 +15,7 @@ namespace quorate::peer {
 inline constexpr char kTimesPath[] = "/members/times/";
 
 [[nodiscard]] std::string time_page_json(ClusterId cluster, const replica::TimePage& page);
-// etcd and earlier releases lack the route. Their page is empty, and covers all revisions.
+// etcd lacks the route. Its page is empty, and covers all revisions.
 [[nodiscard]] Result<replica::TimePage> parse_time_page(const http::Response& response,
                                                         ClusterId cluster);
 

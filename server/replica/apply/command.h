@@ -30,8 +30,8 @@ class ConfChange;
 namespace quorate::replica {
 
 // The leader revokes an expired lease in root's name, as etcd does. So a further field of the
-// header tells an expiry from a client's revocation. etcd and earlier releases skip that field. The
-// numbers are in the log.
+// header tells an expiry from a client's revocation. etcd skips that field. The numbers are in the
+// log.
 enum class Initiator : std::uint8_t { unstated = 0, client = 1, expiry = 2 };
 
 struct CommandHeader {

@@ -3,13 +3,11 @@
 //
 //   entry's data   the command   header { 1001: fixed64 nanoseconds since 1970 }
 //
-// The last 13 bytes repeat the field `header` of InternalRaftRequest. etcd and earlier releases
-// merge it into the first header, and skip the time. In a plain v2 request they skip all of it. A
-// new field would not do: release 0.3 refuses to hand a WAL with such fields back to etcd.
+// The last 13 bytes repeat the field `header` of InternalRaftRequest. etcd merges it into the first
+// header, and skips the time. In a plain v2 request it skips all of it.
 //
 // The proposing member writes the time, and a leader replaces it in a forwarded proposal. Entries
-// from etcd and earlier releases have none, and get none: those releases know their own entries by
-// their bytes.
+// from etcd have none, and get none.
 #pragma once
 
 #include <cstddef>

@@ -45,8 +45,7 @@ struct HashQuery {
   Revision at{};
   // The hash is that of a member whose last compaction was at this revision, and a member that has
   // not reached `at` waits for it. So members that keep compacting have comparable hashes. Without
-  // this revision or `at`, a member takes its own last compaction, as etcd and releases before 0.8
-  // always do.
+  // this revision or `at`, a member takes its own last compaction, as etcd always does.
   std::optional<Revision> compacted{};
 };
 

@@ -89,7 +89,7 @@ void Consensus::receive(raft::Message message) {
   take_held_appends();
 }
 
-// The leader's window is not enough: etcd and earlier releases count only messages.
+// The leader's window is not enough: etcd counts only messages.
 bool Consensus::must_wait(const raft::Message& append) const {
   if (append.entries.empty()) return false;
   return unsynced_bytes_ >= core_.config.raft.inflight_bytes_max ||

@@ -85,7 +85,7 @@ void LeaseCoordinator::end_turn() {
 }
 
 // A key whose lease is gone has expired. The deletion goes through the log as a plain transaction,
-// so members of earlier releases apply it in the same way.
+// so members of etcd apply it in the same way.
 void LeaseCoordinator::delete_orphans() {
   const lease::LeaseTable::Orphans& orphans = core_.state.leases().lease_table().orphans();
   if (orphans.empty() || orphans_under_way_ > 0 || core_.ticks.now() < orphans_retry_tick_) return;

@@ -10,8 +10,8 @@
 namespace quorate::replica {
 namespace {
 
-// A sum must read the rows that a compaction has yet to delete, and releases before 0.8 give none
-// meanwhile. So the sums wait for the end of a compaction, but only for so many periods.
+// A sum must read the rows that a compaction has yet to delete. So the sums wait for the end of a
+// compaction, but only for so many periods.
 constexpr int kPostponedMax = 3;
 
 }  // namespace

@@ -11,8 +11,8 @@
 namespace quorate::replica {
 namespace {
 
-// A voter without a position is of an older version. After so many attempts it counts as one that
-// cannot compare.
+// A voter without a position runs etcd. After so many attempts it counts as one that cannot
+// compare.
 constexpr int kBlindAttemptsMax = 3;
 
 // Requires: earlier.applied <= later.applied.

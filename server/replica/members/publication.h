@@ -1,10 +1,10 @@
 // After every start, a member publishes its name and client URLs through the log. It serves clients
 // only after that.
 //
-// It also publishes its command level. etcd and earlier releases drop the levels from their state,
-// so a member that took its state from one of them lacks the levels of the others. Therefore all
-// members publish again when a member without a level has been replaced or removed. The same
-// holds for the mark of a read replica.
+// It also publishes its command level. etcd drops the levels from its state, so a member that took
+// its state from etcd lacks the levels of the others. Therefore all members publish again when a
+// member without a level has been replaced or removed. The same holds for the mark of a read
+// replica.
 #pragma once
 
 #include <cstdint>

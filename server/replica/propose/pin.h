@@ -5,9 +5,9 @@
 // append and heartbeat. A term has one leader, and that is one process, so the offer cannot become
 // outdated. The published attributes of a member can: it may have been rolled back since.
 //
-// A message may also reach the process that follows the leader on its machine. If that is etcd or
-// an earlier release, it would pass a proposal on to the next leader. So a pinned proposal has a
-// message type of its own on the wire, which they ignore (server/peer/wire/message_codec.cc).
+// A message may also reach the process that follows the leader on its machine. If that is etcd, it
+// would pass a proposal on to the next leader. So a pinned proposal has a message type of its own
+// on the wire, which etcd ignores (server/peer/wire/message_codec.cc).
 //
 // The offer and the pin lie in fields of raftpb.Message that these messages do not use otherwise.
 #pragma once

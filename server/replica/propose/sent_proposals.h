@@ -26,7 +26,7 @@ class SentProposals {
   enum class Route : std::uint8_t {
     own_log,  // this member is the leader
     pinned,
-    unpinned  // the leader is etcd or an earlier release, and may pass the proposals on
+    unpinned  // the leader is etcd, and may pass the proposals on
   };
   struct Batch {
     Term term;

@@ -18,7 +18,7 @@ class HeldAppends {
   explicit HeldAppends(std::size_t bytes_max) : bytes_max_{bytes_max} {}
 
   // An append that repeats held entries, or has another term, replaces all held appends. One that
-  // leaves a gap is dropped, and so is one beyond the limit: etcd and earlier releases send more.
+  // leaves a gap is dropped, and so is one beyond the limit: etcd sends more.
   void add(raft::Message append);
   // Both require: !is_empty().
   [[nodiscard]] const raft::Message& front() const { return held_.front(); }

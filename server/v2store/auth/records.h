@@ -1,7 +1,7 @@
 // Users and roles of the v2 API. They are stored as JSON under /2 in the v2 store, and clients see
 // nearly the same JSON. They have nothing to do with the users of v3.
 //
-//   /2/closed      older releases write it; it has no meaning
+//   /2/closed      old data may have it; it has no meaning
 //   /2/enabled     true
 //   /2/users/ann   {"user":"ann","password":"$2a$10$..","roles":["ops"]}
 //   /2/roles/ops   {"role":"ops","permissions":{"kv":{"read":["/app/*"],"write":["/app/*"]}}}

@@ -180,7 +180,7 @@ class ProbeHandler final : public CheckHandler {
       }
       note(check, check_now(check));
     }
-    // A parameter, because etcd and earlier releases ignore it, while they refuse an unknown path.
+    // A parameter, because etcd ignores it, while it refuses an unknown path.
     if (type_ == "readyz" && asks("include", "peers")) return check_peers();
     respond();
   }

@@ -63,7 +63,7 @@ Result<VersionChange> plan_downgrade(const replica::Replica& replica, const std:
   if (minor_of(target) > kOldestMinor) {
     return VersionChange{Downgrade{true, target}, only_quorate ? target : ""};
   }
-  // etcd 3.5 exits when its cluster is downgraded, and an earlier Quorate raises the version again.
+  // etcd 3.5 exits when its cluster is downgraded.
   if (!only_quorate) return only_quorate.error();
   return VersionChange{is_under_way ? std::optional{Downgrade{}} : std::nullopt, target};
 }

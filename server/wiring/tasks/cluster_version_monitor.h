@@ -21,7 +21,7 @@ class ClusterVersionMonitor {
       : replica_{replica}, peers_{peers} {}
 
   // Calls `settled` once the cluster has the version that clients should see, or after three ticks:
-  // a leader of etcd or of an earlier release may take longer.
+  // a leader of etcd may take longer.
   void when_settled(std::function<void()> settled);
   void tick();      // about once a second
   void end_turn();  // call before the replica's flush

@@ -14,7 +14,7 @@ groups:
           summary: Prometheus cannot reach any member of {{ $labels.job }}.
           runbook: docs/recovery.md#no-member-responds
 
-      # A learner of etcd or of an earlier release goes on naming a leader that is dead.
+      # A learner of etcd goes on naming a leader that is dead.
       - alert: QuorateNoQuorum
         expr: |
           max by (job, namespace) (

@@ -198,8 +198,9 @@ class WrongSources(SlipCase):
                 "snapshot get x.log k", "log --from-file x.log", "undo k -y --from-file x.log")]
             runs.append(run_ctl("hashkv", "x.log", program=self.file("etcdutl"), status=1,
                                 cwd=self.directory))
-            errors = {line for done in runs for line in done.stderr.splitlines()
-                      if line.startswith("Error: ")}
+            # A restore adds etcdutl's error after the diagnosis.
+            errors = {next(line for line in done.stderr.splitlines() if line.startswith("Error: "))
+                      for done in runs}
             with self.subTest(diagnosis, size=len(content)):
                 self.assertEqual(len(errors), 1, errors)
                 self.assertRegex(errors.pop(), f"^Error: x.log.*{diagnosis}")
@@ -271,13 +272,13 @@ class SavesAndFlags(SlipCase):
 
 class EndlessInputs(SlipCase):
     def test_a_command_refuses_an_endless_file(self):
-        self.line("snapshot save s.db")
+        self.file("old.age").write_text("age-encryption.org/v1\n")
         https = "--endpoints=" + self.server.peer_url.replace("http", "https")
         for text in (f"get k {https} --cacert=/dev/zero",
                      "get k --user=a --password-file=/dev/zero",
                      f"get k {https} --cert=/dev/zero --key=/dev/zero",
                      "snapshot save s.age --recipients=/dev/zero",
-                     "snapshot status s.db --identity=/dev/zero"):
+                     "snapshot status old.age --identity=/dev/zero"):
             with self.subTest(text):
                 done = self.line(text, None)
                 self.assertGreater(done.returncode, 0)
@@ -289,11 +290,16 @@ class EndlessInputs(SlipCase):
 
     def test_a_server_refuses_an_endless_file(self):
         https = f"--listen-client-urls=https://127.0.0.1:{free_port()}"
+        ca = "--trusted-ca-file=" + self.path("ca.pem")
+        subprocess.run(["openssl", "req", "-x509", "-newkey=rsa:2048", "-nodes", "-subj=/CN=ca",
+                        "-keyout", "ca.key", "-out", "ca.pem"], cwd=self.directory, check=True,
+                       capture_output=True)
+        pair = "--cert-file=" + self.path("ca.pem"), "--key-file=" + self.path("ca.key")
         for number, (flags, limit) in enumerate((
                 (["--root-password-file=/dev/zero"], 16),
                 (["--auth-token=jwt,sign-method=RS256,priv-key=/dev/zero"], 16),
                 ([https, "--cert-file=/dev/zero", "--key-file=/dev/zero"], 16),
-                ([https, "--auto-tls", "--client-crl-file=/dev/zero"], 128))):
+                ([https, *pair, ca, "--client-crl-file=/dev/zero"], 128))):
             with self.subTest(flags):
                 self.assertIn(f"/dev/zero is larger than the limit of {limit} MiB",
                               self.refusal(self.member(f"m{number}"), *flags))

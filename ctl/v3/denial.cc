@@ -9,8 +9,8 @@
 #include <fmt/ranges.h>
 
 #include "common/client/errors.h"
+#include "common/fs/pem_file.h"
 #include "common/text/go_text.h"
-#include "common/text/pem_file.h"
 #include "common/tls/files.h"
 #include "common/tls/names.h"
 #include "ctl/shell/io/terminal.h"

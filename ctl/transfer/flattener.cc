@@ -69,6 +69,7 @@ std::string Flattener::take_name() {
 
 Status Flattener::text(std::string text, std::uint64_t line) {
   if (levels_.empty()) return no_map(line);
+  given_bytes_ += text.size();
   if (awaits_name()) {
     name_ = std::move(text);
     name_line_ = line;
@@ -84,6 +85,14 @@ Status Flattener::null(std::uint64_t line) {
 }
 
 Status Flattener::take_value(std::optional<std::string> value, std::uint64_t line) {
+  constexpr std::uint64_t kSeparatorBytes = 2;
+  given_bytes_ += kSeparatorBytes;
+  repeated_bytes_ += folder_.size();
+  if (has_grown_too_much(repeated_bytes_, given_bytes_)) {
+    return bad_line(line,
+                    "the keys repeat their folders, and so take more than 64 MiB and 100 times "
+                    "the file's size; shorten the names around this value");
+  }
   Level& level = levels_.back();
   if (Status is_new = check_name(level.nested_lines); !is_new) return is_new;
   if (name_ && level.value_lines.size() < kValueNamesMax) {

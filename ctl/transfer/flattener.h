@@ -65,6 +65,8 @@ class Flattener final : public Events {
   std::map<std::string, std::uint64_t, std::less<>> later_lists_;  // the last document, by folder
   ListSizes outer_lists_;
   std::uint64_t outer_maps_ = 0;
+  std::uint64_t given_bytes_ = 0;     // of all names and values
+  std::uint64_t repeated_bytes_ = 0;  // of the folders of all keys
 };
 
 }  // namespace quorate::ctl::transfer

@@ -11,6 +11,11 @@ namespace quorate::ctl::transfer {
 
 inline constexpr std::size_t kNestingMax = 100;  // of lists and objects
 
+// Aliases and --flatten repeat text. They may grow a file to 64 MiB, or else by a factor of 100.
+[[nodiscard]] constexpr bool has_grown_too_much(std::uint64_t bytes, std::uint64_t given_bytes) {
+  return bytes > std::uint64_t{64} << 20 && bytes > 100 * given_bytes;
+}
+
 // After an error, no more events may come.
 class Events {
  public:

@@ -21,9 +21,6 @@ namespace {
 constexpr std::string_view kStandardTag = "tag:yaml.org,2002:";
 // Aliases within anchors can make a few lines stand for gigabytes.
 constexpr std::size_t kKeptBytesMax = std::size_t{64} << 20;
-// With its aliases expanded, a file may grow to this size, or by this factor if that is more.
-constexpr std::uint64_t kExpandedBytesMax = std::uint64_t{64} << 20;
-constexpr std::uint64_t kExpansionMax = 100;
 constexpr std::uint32_t kColonAndNoBreakSpace = 0x3ac2a0;  // in text copied from a web page
 // Spring's files have Maven's placeholders without quotes, "version: @project.version@", which YAML
 // forbids. libyaml gets two noncharacters, U+FDD0 and U+FDEF, in place of such an @.
@@ -464,8 +461,7 @@ class YamlReader {
   Status emit(Token token, std::uint64_t line, const Output& output) {
     if (token.kind == Kind::merge_key) token.kind = Kind::text;  // it is not a key here
     expanded_.add(token);
-    if (has_aliases_ && expanded_.bytes() > std::max(kExpandedBytesMax,
-                                                     kExpansionMax * parser_.characters_read())) {
+    if (has_aliases_ && has_grown_too_much(expanded_.bytes(), parser_.characters_read())) {
       return bad_line(line,
                       "aliases expand the file to more than 64 MiB and 100 times its size; use "
                       "fewer aliases");

@@ -325,6 +325,14 @@ class ImportTest(StoreCase):
                                  r"line \d+: aliases expand the file to more than 64 MiB")
         self.assertEqual(self.pairs(), {})
 
+    def test_long_folders_cannot_make_a_small_file_huge(self):
+        def file(name_bytes, items):
+            return json.dumps({"x" * name_bytes: [0] * items}).encode()
+        self.assertIn("the keys repeat their folders",
+                      self.refused(3, "import", "--flatten", stdin=file(100_000, 1000)))
+        self.assertEqual(self.pairs(), {})
+        self.assertIn("600", self.ctl("import", "--flatten", "--dry-run", stdin=file(100_000, 600)))
+
     def test_a_large_file_may_have_many_aliases(self):
         text = f"- {{key: first, value: &a {'x' * 2000}}}\n" + "".join(
             f"- {{key: k{n:05}, value: *a}}\n" for n in range(40_000))

@@ -52,7 +52,13 @@ void make_member_dir(const datadir::Layout& place) {
 
 // Call this only for a machine that would create a cluster: an upgrade or a repair must not stop
 // one. Call it before anything is stored, or the next start would count as one with data.
-void refuse_ignored_protection(const config::Config& config) {
+void refuse_ignored_settings(const config::Config& config) {
+  if (config.cluster.awaits_restore) {
+    throw std::runtime_error{
+        "ETCD_START_FROM_SNAPSHOT has no effect, so this server would start empty. Restore the "
+        "snapshot with `quoratectl snapshot restore FILE --data-dir DIRECTORY`, or remove the "
+        "variable"};
+  }
   if (config.auth.ignored.empty()) return;
   std::string message = "a new server does not start without the protection that was asked for: ";
   for (const config::IgnoredProtection& each : config.auth.ignored) message += each.problem + ' ';
@@ -210,7 +216,7 @@ Beginning Start::begin() {
         " holds no data. Specify the cluster with --join, or check --data-dir"};
   }
   if (config::uses_discovery_service(config_)) {
-    refuse_ignored_protection(config_);  // before the service registers this machine
+    refuse_ignored_settings(config_);  // before the service registers this machine
     const discovery::Place place{place_.member, [&] { return make_with_parents(place_.member); },
                                  datadir::has_log(place_)};
     const discovery::Discovered found = discovery::discover(config_, place, log);
@@ -233,7 +239,7 @@ Beginning Start::found_or_join() {
   }
   Waiting waiting = waiting_self(self_, place_);
   if (waiting.promise && waiting.promise->stage == Promise::Stage::kept) {
-    refuse_ignored_protection(config_);
+    refuse_ignored_settings(config_);
     return beginning_of_initial_member(waiting);
   }
   ProbeOptions options = options_;
@@ -244,7 +250,7 @@ Beginning Start::found_or_join() {
   std::optional<Beginning> outcome;
   while (!outcome) {
     const Actions actions = bootstrapper.step(probe_now(options, bootstrapper.also_ask()));
-    if (bootstrapper.report().promise) refuse_ignored_protection(config_);
+    if (bootstrapper.report().promise) refuse_ignored_settings(config_);
     if (PosixDisk disk; actions.must_save) save_promise(disk, place_.member, bootstrapper.report());
     publish(bootstrapper.report());
     if (actions.action == Action::wait) {
@@ -271,8 +277,9 @@ Probe Start::await_decision_as_listed(MemberId id, std::vector<Url> others,
   self.listed = std::move(others);
   ProbeOptions options = options_;
   options.left_out = self.report.peer_urls;
-  // With ignored protection, a running cluster that the probe misses would stop the start.
-  const auto timeout = config_.auth.ignored.empty() ? kQuickProbe : kFullProbe;
+  // With an ignored setting, a running cluster that the probe misses would stop the start.
+  const bool may_refuse = !config_.auth.ignored.empty() || config_.cluster.awaits_restore;
+  const auto timeout = may_refuse ? kFullProbe : kQuickProbe;
   for (Pauses pauses{runtime_.log, "this member cannot start"};;) {
     Probe probe = probe_now(options, whom_to_ask(self), timeout);
     Probe all = probe;
@@ -297,7 +304,7 @@ Beginning Start::found_as_listed(const InitialCluster& cluster, const std::strin
   const bool is_late = std::ranges::any_of(probe.running, [&](const Running& each) {
     return each.cluster == identity.cluster && works(each, probe);
   });
-  if (!is_late) refuse_ignored_protection(config_);
+  if (!is_late) refuse_ignored_settings(config_);
   return {std::move(first), std::move(name)};
 }
 

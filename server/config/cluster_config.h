@@ -34,6 +34,7 @@ struct ClusterConfig {
   std::int64_t max_learners = 1;
   bool is_read_replica = false;  // --read-replica
   bool force_new_cluster = false;
+  bool awaits_restore = false;  // Bitnami's ETCD_START_FROM_SNAPSHOT
 };
 
 // The name and the advertised peer URLs. The backups tell a copy from its original by them.

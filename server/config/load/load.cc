@@ -376,6 +376,8 @@ Loaded load(const Surroundings& around, const Clock& clock) {
     throw;
   }
   to.config.auth.ignored = find_ignored_protection(to.config, unread, to.log);
+  to.config.cluster.awaits_restore =
+      !is_switched_off(value_of(around.environment, "ETCD_START_FROM_SNAPSHOT"));
   say_settings(to.config, data, to.log);
   return to;
 }

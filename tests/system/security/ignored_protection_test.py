@@ -77,6 +77,15 @@ class IgnoredProtection(MemberCase):
                            ("  ca-file: ca.crt", "--trusted-ca-file")):
             self.assertIn(flag, self.refusal(member, self.with_file(member, text)))
 
+    def test_a_server_that_should_start_from_a_snapshot_does_not_start_empty(self):
+        member = self.member("a")
+        member.environment = {"ETCD_START_FROM_SNAPSHOT": "yes"}
+        self.assertIn("would start empty", self.refusal(member))
+        self.assertFalse(os.path.exists(member.directory))
+        for value in ("no", "yes"):  # the second start has data
+            member.environment = {"ETCD_START_FROM_SNAPSHOT": value}
+            member.start().stop()
+
     def test_a_scripts_directory_of_certificates_asks_for_nothing(self):
         member = self.member("a")
         member.environment = {"ETCD_CERT_PATH": "certs"}

@@ -11,6 +11,12 @@ REWORDED: dict[str, str] = {
     # without_quorum has no cases to excuse. Its v2 write now waits for a read index, and so is not
     # a pending proposal.
     "pending_is(len(calls) + len(connections))": "pending_is(len(calls) + 1)",
+    # The console has the words of `status`, and no rules of its own.
+    "{corrupted.name} has found corruption": "{corrupted.name} has detected corruption",
+    'f"Alarm NOSPACE on {shown}"': '"Alarm NOSPACE on"',
+    "(self.status, self.console)": "(self.status,)",
+    # Only a rollback to 0.2 needed that trigger.
+    "DROP TRIGGER void_on_compaction; ": "",
 }
 
 

@@ -3,7 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
+#include <vector>
 
 #include "server/mvcc/store.h"
 
@@ -20,25 +23,34 @@ class HistoryHash {
   // compaction. Requires: no row has been dropped since that compaction.
   [[nodiscard]] static HistoryHash of_compaction(const Store& store, Revision at, Revision before);
 
-  // Call for each row in history order, from the first. Returns false if no later row counts.
+  // Walks a slice of the index, to find the rows up to the compacted revision that count: the kept
+  // rows. Call it until it returns true, before the functions below.
+  [[nodiscard]] bool prepare();
+  // The numbers of the next few kept rows, ascending; empty if none follows. They are valid until
+  // the next call of this function or of add(). Requires: `after` never goes back.
+  [[nodiscard]] std::span<const RowNumber> kept_after(RowNumber after);
+  // Call for each row in history order, from the first. A row up to the compacted revision may be
+  // left out unless it is kept. Returns false if no later row counts.
   bool add(const Row& row);
 
-  [[nodiscard]] std::uint32_t value() const { return crc_; }
+  [[nodiscard]] std::uint32_t value() const;
   [[nodiscard]] Revision at() const { return at_; }
   [[nodiscard]] Revision compacted() const { return compacted_; }
 
  private:
-  enum class Of : std::uint8_t { revision, compaction };
-  HistoryHash(const KeyIndex& index, Of of, Revision at, Revision compacted, bool keeps_any);
-  [[nodiscard]] bool counts(const Row& row) const;
+  HistoryHash(const KeyIndex& index, Revision at, Revision compacted, bool keeps_any);
+  [[nodiscard]] bool counts(const Row& row);
 
   const KeyIndex& index_;
-  Of of_;
   Revision at_;
   Revision compacted_;
-  bool keeps_any_;
-  std::uint32_t crc_;
-  std::string bytes_;  // of the row being added
+  Revision kept_at_;                     // a row is kept if a read at this revision sees it
+  std::optional<std::string> next_key_;  // of prepare(); nothing when it is done
+  RowSet kept_;
+  std::vector<RowNumber> next_kept_;  // taken out of `kept_`
+  std::size_t passed_ = 0;            // of `next_kept_`
+  std::uint32_t crc_ = 0;
+  std::string pending_{"key"};  // the bytes that `crc_` still lacks
 };
 
 }  // namespace quorate::mvcc

@@ -52,13 +52,34 @@ void append_stored_key(const Row::Fields& fields, std::string& out) {
 
 void append_stored_value(const Row::Fields& fields, std::string_view key, std::string_view value,
                          std::string& out) {
-  if (key.empty()) return;
+  out += append_stored_head(fields, key, value, out);
+  append_stored_tail(fields, key, out);
+}
+
+std::string_view append_stored_head(const Row::Fields& fields, std::string_view key,
+                                    std::string_view value, std::string& out) {
+  if (key.empty()) return {};
   wire::append_bytes(wire::KeyValue::kKey, key, out);
-  if (fields.kind == RowKind::tombstone) return;
-  wire::append_number(wire::KeyValue::kCreateRevision, fields.create_revision.value(), out);
-  wire::append_number(wire::KeyValue::kModRevision, fields.revision.main.value(), out);
-  wire::append_number(wire::KeyValue::kVersion, fields.version, out);
-  if (!value.empty()) wire::append_bytes(wire::KeyValue::kValue, value, out);
+  if (fields.kind == RowKind::tombstone) return {};
+  // One append for all numbers. Each takes a tag and at most ten bytes.
+  std::array<char, std::size_t{4} * 11> numbers{};
+  char* end = numbers.data();
+  const auto put = [&end](std::uint32_t field, std::int64_t number) {
+    end = wire::put_number(field, static_cast<std::uint64_t>(number), end);
+  };
+  put(wire::KeyValue::kCreateRevision, fields.create_revision.value());
+  put(wire::KeyValue::kModRevision, fields.revision.main.value());
+  put(wire::KeyValue::kVersion, fields.version);
+  if (!value.empty()) {
+    end = wire::put_varint(wire::tag(wire::KeyValue::kValue, wire::Type::bytes), end);
+    end = wire::put_varint(value.size(), end);
+  }
+  out.append(numbers.data(), static_cast<std::size_t>(end - numbers.data()));
+  return value;
+}
+
+void append_stored_tail(const Row::Fields& fields, std::string_view key, std::string& out) {
+  if (key.empty() || fields.kind == RowKind::tombstone) return;
   wire::append_number(wire::KeyValue::kLease, fields.lease.value(), out);
 }
 

@@ -25,7 +25,13 @@ inline void append_stored_value(const Row& row, std::string& out) {
   append_stored_value(row.fields(), row.key(), row.value(), out);
 }
 
-// The number of bytes that the functions above append.
+// append_stored_value() in parts, for a caller that does not copy the value. The head returns the
+// bytes that belong between it and the tail.
+[[nodiscard]] std::string_view append_stored_head(const Row::Fields& fields, std::string_view key,
+                                                  std::string_view value, std::string& out);
+void append_stored_tail(const Row::Fields& fields, std::string_view key, std::string& out);
+
+// The number of bytes that append_stored_key() and append_stored_value() append.
 [[nodiscard]] std::size_t stored_key_size(const Row::Fields& fields);
 [[nodiscard]] std::size_t stored_value_size(const Row::Fields& fields, std::size_t key_bytes,
                                             std::size_t value_bytes);

@@ -113,6 +113,7 @@ process_tests = {
   'cluster/direct_reads' : {'timeout' : 180},
   'cluster/discovery' : {'args' : with_ctl, 'timeout' : 180},
   'cluster/forced' : {'timeout' : 300},
+  'cluster/hash_reads' : {'args' : with_ctl, 'timeout' : 180},
   'cluster/history' : {'args' : with_ctl, 'timeout' : 180},
   'cluster/keep_alive_order' : {},
   'cluster/learner_endpoint' : {'args' : with_ctl, 'timeout' : 180},

@@ -52,7 +52,7 @@ class KvHasher::Job final : public HistoryConsumer {
   void read() {
     hash_.emplace(mvcc::HistoryHash::of_compaction(store_, at_, compacted_));
     read_ = owner_.core_.reads.make_history_read({}, *this);
-    read_->start();
+    read_->start(*hash_);
   }
   Wants on_rows(std::span<const mvcc::RowPtr> rows) override {
     for (const auto& row : rows) {

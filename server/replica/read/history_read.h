@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "server/mvcc/history_hash.h"
 #include "server/mvcc/store.h"
 #include "server/replica/base/ports.h"
 #include "server/replica/read/range_read.h"
@@ -32,11 +33,18 @@ class HistoryRead : public std::enable_shared_from_this<HistoryRead> {
   HistoryRead(const ReadContext& context, RowNumber after, HistoryConsumer& consumer);
 
   void start();
+  // For a consumer that adds the rows to `hash`, which must live as long as the consumer reads.
+  // The read prepares the hash, and may leave out compacted rows that do not count. Where it knows
+  // the numbers of the rows, it takes them from the backend's map instead of scanning.
+  void start(mvcc::HistoryHash& hash);
   void cancel() { consumer_ = nullptr; }
 
  private:
   void next();
   [[nodiscard]] std::vector<mvcc::RowPtr> take_from_memory();
+  [[nodiscard]] std::vector<mvcc::RowPtr> take_for_hash();
+  [[nodiscard]] std::vector<mvcc::RowPtr> find_resident(std::span<const RowNumber> numbers) const;
+  void skip_compacted_in_memory();
   void read_from_file(RowNumber last);
   void deliver(std::span<const mvcc::RowPtr> rows);
   void fail(const Error& error);
@@ -47,6 +55,8 @@ class HistoryRead : public std::enable_shared_from_this<HistoryRead> {
   ReadPin pin_;
   RowNumber at_;    // everything up to here was delivered
   RowNumber last_;  // the last row to deliver
+  mvcc::HistoryHash* hash_ = nullptr;
+  bool is_past_compaction_ = false;  // of the hash: from `at_` on, the numbers have no gaps
 };
 
 }  // namespace quorate::replica

@@ -15,7 +15,7 @@ void CompactionHashes::add(Revision at, Revision before, Callback<void()> done) 
   making_.emplace(Making{
       {at, before}, mvcc::HistoryHash::of_compaction(store_, at, before), {}, std::move(done), {}});
   making_->read = make_read_(*this);
-  making_->read->start();
+  making_->read->start(making_->hash);
 }
 
 void CompactionHashes::find(Revision at, Found found) {

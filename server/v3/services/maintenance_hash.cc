@@ -30,7 +30,7 @@ class HashResponder : public net::Counted<HashResponder>, public HistoryConsumer
       end();
     });
     read_ = services_.replica.reads().make_history_read(RowNumber{}, *this);
-    read_->start();
+    read_->start(hash_);
   }
 
  protected:

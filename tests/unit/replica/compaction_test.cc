@@ -22,24 +22,35 @@ std::int64_t finished(const HandMember& member) {
   return found == member.backend.buckets.end() ? -1 : decode_revision(found->second)->value();
 }
 
+struct HashAndRows {
+  std::uint32_t value = 0;
+  std::size_t rows = 0;  // that were read for it
+};
+
 // The hash that HashKV returns for a revision.
-std::uint32_t hash_at(HandMember& member, std::int64_t revision) {
+HashAndRows read_hash(HandMember& member, std::int64_t revision) {
   struct Hasher final : HistoryConsumer {
     explicit Hasher(const mvcc::Store& store, Revision at) : hash{store, at} {}
     Wants on_rows(std::span<const mvcc::RowPtr> rows) override {
       for (const auto& row : rows) (void)hash.add(*row);
+      count += rows.size();
       return Wants::more;
     }
     void on_end() override { is_done = true; }
     void on_failed(const Error& /*error*/) override {}
     mvcc::HistoryHash hash;
+    std::size_t count = 0;
     bool is_done = false;
   };
   Hasher hasher{member.replica->store(), Revision{revision}};
-  member.replica->reads().make_history_read({}, hasher)->start();
+  member.replica->reads().make_history_read({}, hasher)->start(hasher.hash);
   member.run();
   REQUIRE(hasher.is_done);
-  return hasher.hash.value();
+  return {hasher.hash.value(), hasher.count};
+}
+
+std::uint32_t hash_at(HandMember& member, std::int64_t revision) {
+  return read_hash(member, revision).value;
 }
 
 std::optional<CompactionHash> kept_hash(HandMember& member, std::int64_t revision) {
@@ -209,6 +220,25 @@ TEST_CASE("the hash of a revision does not change when that revision is compacte
   CHECK(kept_hash(member, 6)->before == Revision{4});
   CHECK(kept_hash(member, 4)->value == at_4);
   CHECK_FALSE(kept_hash(member, 5).has_value());
+}
+
+TEST_CASE("a hash reads no row that a compaction has dropped, even if the cache still has it") {
+  const auto hash_after_compaction = [](HandMember& member) {
+    member.run();
+    put_versions(member, "a", 20);
+    put_versions(member, "b", 20);
+    (void)member.remove("b");
+    (void)member.put("c", "1");
+    (void)member.remove("c");
+    (void)member.compact(44);
+    put_versions(member, "d", 2);
+    return read_hash(member, 46);
+  };
+  HandMember cached;
+  HandMember uncached{without_cache()};
+  const HashAndRows found = hash_after_compaction(cached);
+  CHECK(found.rows == 3);
+  CHECK(found.value == hash_after_compaction(uncached).value);
 }
 
 TEST_CASE("a caller that asks for a hash in progress gets it when it is ready") {

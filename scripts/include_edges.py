@@ -92,7 +92,8 @@ FOLDERS = {
                      " server/bootstrap/decision server/bootstrap/probe server/membership"
                      " server/bootstrap/repair server/config server/datadir server/metrics"
                      " server/net server/peer server/replica server/runtime server/ui server/v2"
-                     " server/audit server/v2store/auth server/v3 server/wal common/findings",
+                     " server/audit server/v2store/auth server/v3 server/wal common/findings"
+                     " common/pack",
     "server": "common server/bootstrap server/bootstrap/repair server/config server/datadir"
               " server/bootstrap/probe server/runtime server/tcp_gateway server/wiring",
     # ctl/shell is the lowest layer, and ctl itself assembles the commands. Only ctl/migrate,

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "common/pack/gzip_stream.h"
 #include "common/sys/heap.h"
 #include "server/runtime/part_settings.h"
 #include "server/ui/console.h"
@@ -28,6 +29,18 @@ constexpr std::uint64_t kElectionsWithoutLeader = 3;
 // Requests are still accepted for this long after the signal to stop, because their clients may not
 // know of the shutdown yet.
 constexpr std::chrono::milliseconds kStopGrace{500};
+
+std::string encoded_as(v3::ContentCoding coding, std::string text) {
+  if (coding == v3::ContentCoding::identity) return text;
+  std::string packed;
+  pack::Gzip gzip{[&packed](std::string_view bytes) {
+    packed += bytes;
+    return Status{};
+  }};
+  (void)gzip.add(text);  // only the sink could fail
+  (void)gzip.finish();
+  return packed;
+}
 
 auth::PasswordChecker::Options password_options(const config::Config& config) {
   return {.bcrypt_cost = static_cast<unsigned>(config.auth.bcrypt_cost)};
@@ -184,7 +197,8 @@ v3::HandlerSources Frontend::handler_sources(backend::Backend& backend, Cluster&
   const peer::Transport& transport = cluster.transport();
   metrics::Metrics& metrics = runtime_.metrics;
   v3::HandlerSources sources{.scrape = {}, .health = metrics.server, .variables = {}};
-  sources.scrape = [this, &metrics, &backend, &cluster](std::function<void(std::string)> done) {
+  sources.scrape = [this, &metrics, &backend, &cluster](v3::ContentCoding coding,
+                                                        std::function<void(std::string)> done) {
     sample(replica_, metrics);
     if (const Uploader* const uploader = cluster.backups().uploader()) uploader->show_age();
     auditing_.count_lost_lines();
@@ -202,11 +216,10 @@ v3::HandlerSources Frontend::handler_sources(backend::Backend& backend, Cluster&
     metrics.server.client_memory_bytes.set(static_cast<double>(account.total()));
     metrics.server.snapshot_apply_in_progress.set(replica_.is_installing_snapshot() ? 1 : 0);
     metrics.disk.defrag_inflight.set(backend.is_defragmenting() ? 1 : 0);
-    // Rendering takes a millisecond, so it runs on the helper thread.
-    helper_.post([&loop = runtime_.loop, &metrics, done = std::move(done)]() mutable {
-      loop.post([text = metrics.registry.scrape(), done = std::move(done)]() mutable {
-        done(std::move(text));
-      });
+    // Rendering and compressing take milliseconds, so they run on the helper thread.
+    helper_.post([&loop = runtime_.loop, &metrics, coding, done = std::move(done)]() mutable {
+      loop.post([body = encoded_as(coding, metrics.registry.scrape()),
+                 done = std::move(done)]() mutable { done(std::move(body)); });
     });
   };
   sources.variables = [this, &transport] { return debug_variables(replica_, transport); };

@@ -63,13 +63,14 @@ struct LoneMember::Parts {
   }
 
   v3::HandlerSources pages() {
-    return {.scrape = [](std::function<void(std::string)> done) { done("metrics"); },
-            .health = metrics.server,
-            .variables = [] { return "{}"; },
-            .more =
-                [this](const net::RequestHead& head, net::ExchangePtr exchange) {
-                  return v2::open_handler(v2_context, head, std::move(exchange));
-                }};
+    return {
+        .scrape = [](v3::ContentCoding, std::function<void(std::string)> done) { done("metrics"); },
+        .health = metrics.server,
+        .variables = [] { return "{}"; },
+        .more =
+            [this](const net::RequestHead& head, net::ExchangePtr exchange) {
+              return v2::open_handler(v2_context, head, std::move(exchange));
+            }};
   }
 
   void turn() {

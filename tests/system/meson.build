@@ -119,6 +119,7 @@ process_tests = {
   'cluster/learner_endpoint' : {'args' : with_ctl, 'timeout' : 180},
   'cluster/members' : {'args' : with_ctl, 'timeout' : 180},
   'cluster/metrics' : {'name' : 'metrics_process'},
+  'cluster/metrics_gzip' : {'args' : with_ctl},
   'cluster/mixed_cluster' : {'timeout' : 180},
   'cluster/old_peer' : {},
   'cluster/one_down' : {'timeout' : 300},

@@ -1,5 +1,9 @@
 #include "server/v3/handlers/handlers.h"
 
+#include <absl/strings/ascii.h>
+#include <absl/strings/numbers.h>
+#include <absl/strings/str_replace.h>
+#include <absl/strings/str_split.h>
 #include <algorithm>
 #include <charconv>
 #include <functional>
@@ -270,18 +274,43 @@ std::vector<std::string> checks_of(std::string_view path) {
                       path);
 }
 
+// Reads an Accept-Encoding such as "br, gzip;q=0.5, *;q=0" (RFC 9110 §12.5.3). A weight of 0
+// refuses a coding, and the star stands for all codings that the list does not name.
+ContentCoding coding_for(std::string_view accepted) {
+  const std::string list =
+      absl::StrReplaceAll(absl::AsciiStrToLower(std::string{accepted}), {{" ", ""}, {"\t", ""}});
+  ContentCoding coding = ContentCoding::identity;
+  for (const absl::string_view item : absl::StrSplit(list, ',')) {
+    const std::pair<std::string, std::string> parts = absl::StrSplit(item, ";q=");
+    const auto& [name, weight] = parts;
+    if (name != "gzip" && name != "*") continue;
+    double number = 0;
+    const bool is_allowed = weight.empty() || (absl::SimpleAtod(weight, &number) && number > 0);
+    coding = is_allowed ? ContentCoding::gzip : ContentCoding::identity;
+    if (name == "gzip") break;
+  }
+  return coding;
+}
+
 class MetricsHandler final : public net::Responder {
  public:
-  MetricsHandler(const HandlerSources& sources, net::ExchangePtr exchange)
-      : sources_{sources}, exchange_{std::move(exchange)} {
+  MetricsHandler(const HandlerSources& sources, const net::RequestHead& head,
+                 net::ExchangePtr exchange)
+      : sources_{sources},
+        exchange_{std::move(exchange)},
+        coding_{coding_for(head.headers->find("accept-encoding"))} {
     exchange_->limit_body_time();
   }
 
   void on_body(std::string_view /*bytes*/) override {}
   void on_end() override {
-    sources_.scrape([exchange = exchange_](std::string text) {
-      exchange->respond(200, {{"content-type", "text/plain; version=0.0.4; charset=utf-8"}},
-                        std::move(text));
+    sources_.scrape(coding_, [exchange = exchange_, coding = coding_](std::string body) {
+      net::HeaderLines headers{{"content-type", "text/plain; version=0.0.4; charset=utf-8"}};
+      if (coding == ContentCoding::gzip) {
+        headers.push_back({"content-encoding", "gzip"});
+        headers.push_back({"vary", "accept-encoding"});
+      }
+      exchange->respond(200, headers, std::move(body));
     });
   }
   void on_cancelled() override {}
@@ -289,6 +318,7 @@ class MetricsHandler final : public net::Responder {
  private:
   const HandlerSources& sources_;
   net::ExchangePtr exchange_;
+  ContentCoding coding_;
 };
 
 bool is_status_path(std::string_view path) {
@@ -316,7 +346,7 @@ net::ResponderPtr open_status_handler(Services& services, const HandlerSources& 
                                       const net::RequestHead& head, net::ExchangePtr exchange) {
   if (!is_status_path(head.path)) return nullptr;
   // These two paths accept any method, as their handlers in Go do.
-  if (head.path == "/metrics") return new MetricsHandler{sources, std::move(exchange)};
+  if (head.path == "/metrics") return new MetricsHandler{sources, head, std::move(exchange)};
   if (head.path == "/debug/vars") {
     return http::open_handler(std::move(exchange), 200,
                               {{"content-type", "application/json; charset=utf-8"}},

@@ -2,6 +2,7 @@
 // /debug/vars.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 
@@ -14,10 +15,12 @@ struct Server;
 
 namespace quorate::v3 {
 
+enum class ContentCoding : std::uint8_t { identity, gzip };
+
 // The sources of data for the handlers that report on the process.
 struct HandlerSources {
-  // Makes the text of /metrics, on a thread of its own, and calls back on the loop.
-  std::function<void(std::function<void(std::string)>)> scrape;
+  // Makes the body of /metrics, on a thread of its own, and calls back on the loop.
+  std::function<void(ContentCoding, std::function<void(std::string)>)> scrape;
   // Where checks of health are counted.
   metrics::Server& health;
   // The JSON of /debug/vars.

@@ -13,7 +13,7 @@ FOLDERS = {
     "common": "",
     "common/boltfile": "common",
     "common/cli": "common",
-    "common/client": "common common/dial common/grpc common/http common/json proto",
+    "common/client": "common common/dial common/grpc common/http common/json common/pack proto",
     "common/dial": "common common/tls",
     "common/findings": "common common/client proto",
     "common/grpc": "common common/dial",

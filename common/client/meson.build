@@ -8,7 +8,7 @@ cluster_client_lib = static_library(
   'round.cc',
   include_directories : root_inc,
   cpp_args : cold_args,
-  dependencies : [grpc_client_dep, http_dep, message_json_dep, proto_dep],
+  dependencies : [grpc_client_dep, http_dep, message_json_dep, pack_dep, proto_dep],
 )
 cluster_client_dep = declare_dependency(
   link_with : cluster_client_lib,

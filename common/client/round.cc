@@ -1,5 +1,7 @@
 #include "common/client/round.h"
 
+#include "common/pack/gzip_stream.h"
+
 namespace quorate::client {
 namespace {
 
@@ -13,14 +15,36 @@ struct Lookup {
   std::unique_ptr<dial::NameLookup> call{};
 };
 
+// The limit on a response's size holds for its decompressed body too.
+Result<http::Response> decompressed(Result<http::Response> response, std::size_t bytes_max) {
+  if (!response || response->head.find("content-encoding") != "gzip") return response;
+  const std::string packed = std::exchange(response->body, {});
+  pack::Gunzip gunzip{[&body = response->body, bytes_max](std::string_view bytes) -> Status {
+    if (body.size() + bytes.size() > bytes_max) {
+      return Error{Code::resource_exhausted, "the response is too large"};
+    }
+    body += bytes;
+    return {};
+  }};
+  Status read = gunzip.add(packed);
+  if (read) read = gunzip.finish();
+  if (!read) return read.error();
+  return response;
+}
+
 }  // namespace
 
 void Round::send(http::Origin server, http::ClientOptions options, http::Request request,
                  Callback<void(Result<http::Response>)> done) {
   http::Client client{loop_, std::move(server), std::move(options)};  // its call outlives it
   const http::Fetch::Limits limits{limits_.request_time, limits_.http_response_bytes};
+  request.headers.push_back({"Accept-Encoding", "gzip"});  // /metrics shrinks to a tenth
+  Callback<void(Result<http::Response>)> take =
+      [limits, done = std::move(done)](Result<http::Response> response) mutable {
+        done(decompressed(std::move(response), limits.bytes));
+      };
   held_.push_back(std::make_shared<http::Fetch>(loop_, client, std::move(request), limits,
-                                                counted(std::move(done))));
+                                                counted(std::move(take))));
 }
 
 void Round::get(http::Origin server, http::ClientOptions options, std::string target,

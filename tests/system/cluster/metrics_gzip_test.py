@@ -6,9 +6,23 @@ import types
 from support.cases.cluster_case import ClusterCase
 from support.cases.member_case import main
 from support.clients.plain_client import request
+from support.ctl import ctl_output
 from support.ports import free_port
+from support.relay import Relay
 
 SERIES = b"\netcd_server_has_leader 1\n"
+
+
+class RecordingRelay(Relay):
+    def __init__(self, port):
+        self.responses = []
+        super().__init__(port)
+
+    def chunks_of(self, source):
+        for chunk in super().chunks_of(source):
+            if not self.is_client(source):
+                self.responses.append(chunk)
+            yield chunk
 
 
 class MetricsGzipTest(ClusterCase):
@@ -39,6 +53,18 @@ class MetricsGzipTest(ClusterCase):
                 reply = request(member, "GET", "/metrics", accept_encoding=header)
                 self.assertNotIn("content-encoding", reply.headers)
                 self.assertIn(SERIES, reply.body)
+
+    def test_the_command_line_fetches_the_page_compressed(self):
+        member = self.single()
+        relay = RecordingRelay(member.port)
+        self.addCleanup(relay.listener.close)
+        member.stop()
+        member.start(f"--advertise-client-urls={relay.url}")
+        said = ctl_output("migrate", "status", f"--endpoints={relay.url}")
+        self.assertIn("quorate", said.lower())  # only /metrics tells it from etcd
+        responses = b"".join(relay.responses)
+        self.assertIn(b"content-encoding: gzip", responses.lower())
+        self.assertNotIn(SERIES, responses)
 
 
 if __name__ == "__main__":

@@ -123,13 +123,8 @@ class KeyIndex {
                                            RowSet& dropped);
   [[nodiscard]] std::uint64_t compacted_slices() const;  // so far
 
-  // ---- For hashes. What etcd calls `keep` at a revision R is, for HashKV, exactly what find_at at
-  // R finds (so it is empty when count_at is 0), and for the hash of a compaction at R the rows of
-  // is_kept_at. The two differ in tombstones at R itself. Rows that no longer are in the index
-  // (compacted here, not yet deleted in the backend) are never kept.
+  // ---- For hashes
 
-  // True if a compaction at `at` would keep this row.
-  [[nodiscard]] bool is_kept_at(std::string_view key, RowNumber row, Revision at) const;
   // True if a compaction at `at` would keep any row up to `at`. Stops at the first such row.
   [[nodiscard]] bool keeps_any_at(Revision at) const;
 

@@ -89,15 +89,6 @@ std::uint64_t KeyIndex::compacted_slices() const {
   return state_->compacted_slices;
 }
 
-bool KeyIndex::is_kept_at(std::string_view key, RowNumber row, Revision at) const {
-  state_->thread_checker.check();
-  const Path path = state_->tree.seek(key);
-  if (!path.is_exact()) return false;
-  const Entry entry = path.entry();
-  if (!entry.has_history()) return entry.row() == row;
-  return entry.history()->is_kept_at(row, at);
-}
-
 bool KeyIndex::keeps_any_at(Revision at) const {
   state_->thread_checker.check();
   Path path = state_->tree.seek({});

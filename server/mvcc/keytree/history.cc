@@ -110,14 +110,6 @@ std::uint32_t History::obsolete_at(Revision at) const {
   return seen->is_tombstone() && seen->main() < at ? older + 1 : older;
 }
 
-bool History::is_kept_at(RowNumber row, Revision at) const {
-  const Change* seen = this->at(at);
-  if (seen != nullptr && row < seen->row()) return false;
-  const bool is_gone = seen != nullptr && seen->is_tombstone() && seen->main() < at;
-  if (is_gone && row == seen->row()) return false;
-  return find(row) != nullptr;
-}
-
 const Change* History::find(RowNumber row) const {
   if (newest().row() == row) return &newest();
   const History* part = this;

@@ -91,8 +91,6 @@ class History {
   // How many of the oldest changes no read at `at` or later can see: all before the newest one at
   // or before `at`, and that one too if it is a tombstone older than `at`.
   [[nodiscard]] std::uint32_t obsolete_at(Revision at) const;
-  // True if the history holds this row, and the row is not obsolete at `at`.
-  [[nodiscard]] bool is_kept_at(RowNumber row, Revision at) const;
   // Drops the `n` oldest changes and returns the history's new address. `history` is invalid
   // afterwards. Requires: n < size().
   static History* drop_oldest(Blocks& blocks, History* history, std::uint32_t n);

@@ -175,7 +175,7 @@ class Duel {
     REQUIRE(found.has_value() == expected.has_value());
     if (found) REQUIRE(found->row == RowNumber{expected->row});
     ask_range(at);
-    ask_kept(key);
+    ask_kept();
   }
   void ask_range(std::int64_t at) {
     const Range range{keys_.bound(), keys_.bound(), static_cast<KeyRange::Shape>(rng_.below(3))};
@@ -193,18 +193,9 @@ class Duel {
     const auto now = std::ssize(model_.visit(range.key_range(), 0));
     REQUIRE(index_.count(range.key_range()) == now);
   }
-  void ask_kept(const std::string& key) {
+  void ask_kept() {
     const std::int64_t at = rng_.between(std::max<std::int64_t>(compacted_, 1), main_ + 2);
     REQUIRE(index_.keeps_any_at(Revision{at}) == model_.keeps_any_at(at));
-    const std::int64_t any_row = rng_.between(1, row_ + 1);
-    REQUIRE(index_.is_kept_at(key, RowNumber{any_row}, Revision{at}) ==
-            model_.is_kept_at(key, any_row, at));
-    const auto known = model_.keys().find(key);
-    if (known == model_.keys().end()) return;
-    for (const auto& change : known->second) {
-      REQUIRE(index_.is_kept_at(key, RowNumber{change.row}, Revision{at}) ==
-              model_.is_kept_at(key, change.row, at));
-    }
   }
 
   // A new index from the rows that are left, as at start-up.

@@ -197,10 +197,6 @@ TEST_CASE("compactions drop the same rows as etcd, and a tombstone one revision 
     f.remove("foo", 5);
     f.put("foo", 6);
     const auto at = static_cast<std::int64_t>(i + 1);
-    for (std::int64_t row = 1; row <= 6; ++row) {
-      const bool is_dropped = row <= std::ssize(dropped[i]);
-      CHECK(f.index.is_kept_at("foo", RowNumber{row}, Revision{at}) == !is_dropped);
-    }
     CHECK(f.compact(at) == dropped[i]);
     CHECK(f.index.find("foo") == KeyState{Revision{6}, Revision{6}, 1, RowNumber{6}});
   }
@@ -293,14 +289,10 @@ TEST_CASE("a tombstone at the hashed revision counts as kept, but is not a live 
   IndexFixture f;
   f.put("k", 2);
   f.remove("k", 3);
-  CHECK(f.index.is_kept_at("k", RowNumber{2}, Revision{3}));
-  CHECK(!f.index.is_kept_at("k", RowNumber{1}, Revision{3}));
   CHECK(f.index.keeps_any_at(Revision{3}));
   CHECK(f.index.count_at(KeyRange::all(), Revision{3}) == 0);
   f.put("other", 4);
   f.remove("other", 5);
-  CHECK(!f.index.is_kept_at("k", RowNumber{2}, Revision{4}));
-  CHECK(!f.index.is_kept_at("j", RowNumber{2}, Revision{4}));
   CHECK(f.index.keeps_any_at(Revision{4}));
   CHECK(f.index.keeps_any_at(Revision{5}));
   CHECK(!f.index.keeps_any_at(Revision{6}));

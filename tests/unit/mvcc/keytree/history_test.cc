@@ -113,11 +113,6 @@ TEST_CASE("a long history is read and cut as a short one") {
       const bool is_gone = seen->is_tombstone() && seen->main() < Revision{at};
       const auto obsolete = older + (is_gone ? 1 : 0);
       REQUIRE(history->obsolete_at(Revision{at}) == obsolete);
-      if (at % 50 != 0) continue;
-      for (std::int64_t row = 0; row <= 501; ++row) {
-        const bool is_kept = row > n + obsolete && row <= 500;  // the n-th change has row n
-        REQUIRE(history->is_kept_at(RowNumber{row}, Revision{at}) == is_kept);
-      }
     }
   }
 }

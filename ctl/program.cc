@@ -35,6 +35,7 @@ int report(const Failure& failure, std::ostream& err) {
   err << failure.after;
   // Scripts match etcdctl's errors, so only a person gets advice. A v2 error is all in `after`.
   if (is_terminal(STDERR_FILENO)) {
+    if (!failure.advice.empty()) err << failure.advice << '\n';
     err << v3::next_step_after(failure.text.empty() ? failure.after : failure.text);
   }
   return failure.status;
@@ -91,7 +92,7 @@ bool ends_before_value(Command& root, const std::vector<std::string>& words, boo
 // with a digit or fills 16 columns, which tells it from -d.
 std::vector<std::string> with_lease_id_last(const Command& command,
                                             std::vector<std::string> words) {
-  if (command.about().first_argument != cli::Argument::lease_id) return words;
+  if (command.about().argument(0) != cli::Argument::lease_id) return words;
   std::vector<std::string> ids;
   for (auto word = words.begin(); word != words.end() && *word != "--";) {
     const bool has_dash = word->starts_with('-');

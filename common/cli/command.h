@@ -23,17 +23,21 @@ enum class Syntax : std::uint8_t {
   flag,   // -name is the same as --name; the first argument ends the flags
 };
 
-// A kind of argument that is prepared before its command runs.
-enum class Argument : std::uint8_t { other, path, lease_id };
+// A kind of argument that the shell completes, or that is prepared before its command runs.
+enum class Argument : std::uint8_t { other, path, lease_id, key, member, context };
 
 // A command's help texts. `use` begins with its name: "get [options] <key> [range_end]".
 struct About {
   std::string use{};
-  std::string summary{};      // one line
-  std::string description{};  // for the command's own page
-  std::string examples{};     // indented by two blanks
-  std::string group{};        // the heading under which its parent's page lists it
-  Argument first_argument = Argument::other;
+  std::string summary{};              // one line
+  std::string description{};          // for the command's own page
+  std::string examples{};             // indented by two blanks
+  std::string group{};                // the heading under which its parent's page lists it
+  std::vector<Argument> arguments{};  // in their order; later ones are `other`
+
+  [[nodiscard]] Argument argument(std::size_t index) const {
+    return index < arguments.size() ? arguments[index] : Argument::other;
+  }
 };
 
 struct Flag {

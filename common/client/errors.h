@@ -55,6 +55,10 @@ inline constexpr ServerError kNotCaughtUp{{}, "has not caught up"};
   return contains(text, kHttpStatus.text() + "404");
 }
 
+// What etcd's v2 client says of a response from another kind of server.
+inline constexpr const char* kNoJson =
+    "client: response is invalid json. The endpoint is probably not valid etcd cluster endpoint";
+
 // What the command line says of a call that has run out of time.
 inline constexpr std::string_view kNoResponse = "no response in time";
 

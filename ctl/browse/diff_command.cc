@@ -30,7 +30,8 @@ class Diff final : public BrowseCommand {
                          "  quoratectl diff --from-time '10 minutes ago' app/\n"
                          "  quoratectl diff --from-time 3m /registry/deployments/ --decode\n"
                          "  quoratectl diff --from-file backup.db app/",
-             .group = Group::key_value}} {
+             .group = Group::key_value,
+             .arguments = {cli::Argument::key}}} {
     flags().add("from-revision", from_, "the revision with the old keys");
     flags().add("to-revision", to_, "the revision with the new keys (0: the newest)");
     flags().add("exact", is_exact_, "compare only the key that equals [prefix]");

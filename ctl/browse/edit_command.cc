@@ -70,7 +70,8 @@ class Edit final : public BrowseCommand {
                                       "line endings, and its final newline\nor the lack of one.",
                        .examples = "  quoratectl edit app/config.yaml\n"
                                    "  EDITOR='code --wait' quoratectl edit app/config.yaml",
-                       .group = Group::key_value}} {
+                       .group = Group::key_value,
+                       .arguments = {cli::Argument::key}}} {
     flags().add("raw", is_raw_, "store the file's bytes as they are; needed for binary values");
   }
 

@@ -134,7 +134,8 @@ class History final : public BrowseCommand {
                          "  quoratectl history --limit 3 app/port -w json\n"
                          "  quoratectl history app/port --from-file /backups/quorate\n"
                          "  quoratectl history /registry/deployments/default/web --decode",
-             .group = Group::key_value}} {
+             .group = Group::key_value,
+             .arguments = {cli::Argument::key}}} {
     flags().add("limit", limit_, "show at most this many changes (0: all)");
     flags().add("show-user", shows_user_, "show the users even if the output is a pipe or a file");
     add_backup_flags();

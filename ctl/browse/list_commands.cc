@@ -222,7 +222,8 @@ class Ls final : public ListCommand {
                                  "  quoratectl ls -l app\n"
                                  "  quoratectl ls 'app/*/port'\n"
                                  "  quoratectl ls '**/*.json'",
-                     .group = Group::key_value}} {}
+                     .group = Group::key_value,
+                     .arguments = {cli::Argument::key}}} {}
 
  private:
   Status list(const Run&, View& view, const std::string& typed, const Pattern& pattern,
@@ -252,7 +253,8 @@ class KeyTree final : public ListCommand {
                                  "  quoratectl tree -l app\n"
                                  "  quoratectl tree --depth 2 /registry\n"
                                  "  quoratectl tree 'app/*/port'",
-                     .group = Group::key_value}} {
+                     .group = Group::key_value,
+                     .arguments = {cli::Argument::key}}} {
     flags().add("depth,L", depth_, "show this many levels (0: all)");
   }
 

@@ -133,7 +133,8 @@ class LogCommand final : public BrowseCommand {
                          "  quoratectl log app/ --user-name bob\n"
                          "  quoratectl log app/ --from-file /backups --since 02:00\n"
                          "  quoratectl log --since '2026-12-24 14:00' --until '2026-12-24 15:00'",
-             .group = Group::key_value}} {
+             .group = Group::key_value,
+             .arguments = {cli::Argument::key}}} {
     flags().add("from-revision", from_, "list only the changes after this revision");
     flags().add("to-revision", to_, "list only the changes up to this revision (0: the newest)");
     flags().add("limit", limit_, "list at most this many changes (0: all)");

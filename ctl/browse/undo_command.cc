@@ -337,7 +337,8 @@ class Undo final : public BrowseCommand {
                          "  quoratectl undo app/ --from-file /backups --to-time 02:14\n"
                          "  quoratectl undo --to-revision 120 --exact app/port --yes\n"
                          "  quoratectl undo --to-revision 120 --range a m   # a <= key < m",
-             .group = Group::key_value}} {
+             .group = Group::key_value,
+             .arguments = {cli::Argument::key}}} {
     flags().add("to-revision", options_.revision, "the revision to revert to");
     flags().add("dry-run", options_.is_dry_run, "only list what would be done");
     flags().add("yes,y", options_.is_confirmed, "do not ask; needed without a terminal");

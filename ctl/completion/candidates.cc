@@ -28,18 +28,6 @@ constexpr std::chrono::seconds kTimeout{1};
 constexpr std::size_t kCandidatesMax = 500;
 constexpr const char* kContextFlag = "--context=";
 
-// The name of an argument in a command's usage: for "get [options] <key> [end]", 0 gives "key".
-std::string argument_name(std::string_view use, std::size_t index) {
-  for (auto at = use.find_first_of("<["); at != std::string_view::npos;) {
-    const auto end = use.find_first_of(">]", at);
-    const std::string_view name = use.substr(at + 1, end - at - 1);
-    const bool is_flag_value = use.substr(use.rfind(' ', at - 2) + 1).starts_with("--");
-    if (name != "options" && !is_flag_value && index-- == 0) return std::string{name};
-    at = use.find_first_of("<[", end);
-  }
-  return {};
-}
-
 bool is_all_printable(std::string_view text) {
   for (; !text.empty(); text.remove_prefix(utf8_length(text))) {
     if (utf8_length(text) == 0 || !is_printable(utf8_character(text))) return false;
@@ -125,11 +113,10 @@ std::optional<Words> candidates_for(Command& root, const TypedLine& line,
   if (!found) return {};
   const auto parsed = found->command->parse(found->rest);  // fails before a flag's value
   if (!parsed) return {};
-  const std::string name = argument_name(found->command->about().use, parsed->positionals.size());
-  if (name == "context") return context_names("", invocation);
-  const bool is_member = name == "member name or ID";
-  const bool is_key =
-      name.starts_with("key") || name.ends_with("key") || name == "prefix" || name == "range_end";
+  const cli::Argument kind = found->command->about().argument(parsed->positionals.size());
+  if (kind == cli::Argument::context) return context_names("", invocation);
+  const bool is_member = kind == cli::Argument::member;
+  const bool is_key = kind == cli::Argument::key;
   const bool is_v3 = dynamic_cast<v3::ClientCommand*>(found->command) != nullptr &&
                      invocation.variable("ETCDCTL_API") != "2";
   if (!is_v3 || (!is_member && !is_key)) return {};

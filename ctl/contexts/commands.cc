@@ -44,7 +44,8 @@ class Save final : public Command {
              .examples = "  quoratectl context save prod --endpoints=https://db1:2379 "
                          "--cacert=ca.crt --user=ann\n"
                          "  quoratectl context save prod --context=prod --command-timeout=30s",
-             .group = Group::none}} {}
+             .group = Group::none,
+             .arguments = {cli::Argument::context}}} {}
 
   Outcome<> run(Invocation& invocation, const Args& args) override {
     if (args.size() != 1) return bad_args("context save takes one name, and the flags to save");
@@ -163,7 +164,8 @@ class Remove final : public Command {
                  .summary = "Remove a context",
                  .description = "Removes a saved context. Its certificates and keys stay.",
                  .examples = "  quoratectl context rm prod",
-                 .group = Group::none}} {}
+                 .group = Group::none,
+                 .arguments = {cli::Argument::context}}} {}
 
   Outcome<> run(Invocation& invocation, const Args& args) override {
     if (args.size() != 1) return bad_args("context rm takes one name");

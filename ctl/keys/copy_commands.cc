@@ -456,7 +456,8 @@ std::unique_ptr<Command> make_cp() {
                 "  quoratectl cp --prefix staging/ prod/ --overwrite\n"
                 "  quoratectl cp --prefix staging/ prod/ --overwrite --prune --diff  # review\n"
                 "  quoratectl cp --prefix staging/ prod/ --overwrite --prune --yes",
-            .group = Group::key_value},
+            .group = Group::key_value,
+            .arguments = {cli::Argument::key, cli::Argument::key}},
       CopyOptions{});
 }
 
@@ -475,7 +476,8 @@ std::unique_ptr<Command> make_mv() {
             .examples = "  quoratectl mv app/prot app/port\n"
                         "  quoratectl mv --prefix app/ shop/ --dry-run\n"
                         "  quoratectl mv --prefix app/ shop/",
-            .group = Group::key_value},
+            .group = Group::key_value,
+            .arguments = {cli::Argument::key, cli::Argument::key}},
       std::move(options));
 }
 

@@ -312,7 +312,8 @@ class Del final : public v3::ClientCommand {
                          "  quoratectl del leader --if-value me   # exits with 9 otherwise\n"
                          "  quoratectl del --range a m            # a <= key < m\n"
                          "  quoratectl del foo --prev-kv          # shows what was deleted",
-             .group = Group::key_value}} {
+             .group = Group::key_value,
+             .arguments = {cli::Argument::key, cli::Argument::key}}} {
     del_.declare(flags());
     flags().add("dry-run", is_dry_run_, "list the keys that would be deleted, and delete nothing");
     flags().add("pattern", is_pattern_, "delete the keys that match <key>, a pattern as in ls");

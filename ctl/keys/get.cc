@@ -119,7 +119,8 @@ class Get final : public v3::ClientCommand {
                          "  quoratectl get logo --raw >logo.png   # the value, byte for byte\n"
                          "  quoratectl get /registry/pods/default/web --decode\n"
                          "  quoratectl get '' --prefix --keys-only --limit=10",
-             .group = Group::key_value}} {
+             .group = Group::key_value,
+             .arguments = {cli::Argument::key, cli::Argument::key}}} {
     get_.declare(flags());
     flags().add("pattern", is_pattern_, "get the keys that match <key>, a pattern as in ls");
     flags().add("must-exist", must_exist_, "exit with status 8 if no key is found");

@@ -114,7 +114,8 @@ class Put final : public v3::ClientCommand {
                          "  quoratectl put -- temperature -5\n"
                          "  quoratectl put lock me --lease=32695410dcc0ca06\n"
                          "  quoratectl put foo bar --prev-kv      # also shows what was there",
-             .group = Group::key_value}} {
+             .group = Group::key_value,
+             .arguments = {cli::Argument::key}}} {
     put_.declare(flags());
     flags().add("ttl", ttl_, "delete the key after this time: seconds, or 90s, 5m, 1h, 7d");
     flags().add("keep-alive", keeps_alive_,

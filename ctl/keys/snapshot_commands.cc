@@ -51,7 +51,7 @@ class SnapshotLs final : public Command {
                              "  quoratectl snapshot ls backup.db app/\n"
                              "  quoratectl snapshot ls /backups/quorate",
                  .group = Group::none,
-                 .first_argument = cli::Argument::path}},
+                 .arguments = {cli::Argument::path}}},
         output_{output} {
     options_.source.add_to(flags());
   }
@@ -123,7 +123,7 @@ class SnapshotGet final : public Command {
                      "  quoratectl snapshot get backup.db logo --raw >logo.png\n"
                      "  quoratectl snapshot get /backups/quorate foo --time '2026-12-24 14:05'",
                  .group = Group::none,
-                 .first_argument = cli::Argument::path}},
+                 .arguments = {cli::Argument::path}}},
         output_{output} {
     flags().add("prefix", is_prefix_, "show all keys that begin with <key>");
     flags().add("print-value-only", is_value_only_, "print only the values");

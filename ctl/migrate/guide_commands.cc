@@ -28,7 +28,8 @@ class GuideCommand final : public v3::ClientCommand {
     if (const auto config = context.client_config(); !config) return config.error();
     if (const std::string& format = context.flags().output.write_out;
         format != "simple" && format != "table") {
-      return Failure{kExitBadFeature, format + " not supported as output format"};
+      return Failure{kExitBadFeature, format + " not supported as output format"}.advising(
+          "Omit -w.");
     }
     const auto probe = probe_cluster(context);
     if (!probe && !client::is_denial(probe.error().text)) return probe.error();

@@ -127,7 +127,7 @@ class HashKv final : public Command {
                                 "what `etcdctl endpoint hashkv` prints for the\nsame revision.",
                  .examples = "",
                  .group = Group::utility,
-                 .first_argument = cli::Argument::path}},
+                 .arguments = {cli::Argument::path}}},
         output_{output} {
     flags().add("rev", revision_, "hash the history up to this revision; 0 = all of it");
     source_.add_to(flags());

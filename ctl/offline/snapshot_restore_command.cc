@@ -133,7 +133,7 @@ SnapshotRestore::SnapshotRestore(const v3::OutputFlags& output)
                    "  quoratectl snapshot restore s3://backups/prod --identity key.txt --dry-run\n"
                    "  quoratectl snapshot restore /backups/quorate --time '2026-12-24 14:05'",
                .group = Group::none,
-               .first_argument = cli::Argument::path}},
+               .arguments = {cli::Argument::path}}},
       output_{output} {
   flags().add("data-dir", data_dir_, "The data directory to create (default: <name>.etcd)");
   flags().add("wal-dir", wal_dir_, "Directory of the WAL (default: in the data directory)");

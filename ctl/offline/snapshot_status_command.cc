@@ -75,7 +75,7 @@ class SnapshotStatusCommand final : public Command {
                                 "corrupt. Accepts the same sources as restore. Needs no server.",
                  .examples = "  quoratectl snapshot status backup.db -w table",
                  .group = Group::none,
-                 .first_argument = cli::Argument::path}},
+                 .arguments = {cli::Argument::path}}},
         output_{output} {
     source_.add_to(flags());
   }

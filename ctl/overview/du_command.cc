@@ -62,7 +62,8 @@ class DuCommand final : public v3::ClientCommand {
              .examples = "  quoratectl du\n"
                          "  quoratectl du /registry/ --depth=2\n"
                          "  quoratectl du --separator=: --limit=5 -w json",
-             .group = Group::key_value}} {
+             .group = Group::key_value,
+             .arguments = {cli::Argument::key}}} {
     flags().add(
         "depth", depth_,
         "levels of folders below the prefix; without this flag, a single folder is expanded");

@@ -23,8 +23,14 @@ struct Failure {
       : status{exit_status}, text{std::move(error_line)}, after{std::move(more)} {}
 
   int status = kExitError;
-  std::string text;   // printed as "Error: TEXT"; empty if the command has reported the error
-  std::string after;  // whole lines to print after the error, such as the usage
+  std::string text;    // printed as "Error: TEXT"; empty if the command has reported the error
+  std::string after;   // whole lines to print after the error, such as the usage
+  std::string advice;  // one more line, for a terminal only: scripts match etcdctl's errors
+
+  [[nodiscard]] Failure advising(std::string line) && {
+    advice = std::move(line);
+    return std::move(*this);
+  }
 };
 
 // A value, or the failure that ends the command.

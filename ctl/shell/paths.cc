@@ -37,7 +37,7 @@ Outcome<> settle_paths(Command& command, std::vector<std::string>& args,
     }
     (void)flag.set(settle_path(typed, invocation));  // a text flag takes any text
   }
-  if (!args.empty() && command.about().first_argument == cli::Argument::path) {
+  if (!args.empty() && command.about().argument(0) == cli::Argument::path) {
     args[0] = settle_path(args[0], invocation);
   }
   return {};

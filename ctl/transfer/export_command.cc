@@ -300,7 +300,8 @@ class Export final : public v3::ClientCommand {
                            "  quoratectl export app/ app.json --rev 17 --skip-leased\n"
                            "  quoratectl export '' all.ndjson.gz        # all keys\n"
                            "  quoratectl export app/ | quoratectl --endpoints=other:2379 import",
-                       .group = Group::key_value}} {
+                       .group = Group::key_value,
+                       .arguments = {cli::Argument::key}}} {
     flags().add("format", format_,
                 "ndjson, json, yaml, properties or env (default: by the file's name, or ndjson)");
     flags().add("rev", plan_.revision, "export the keys as of this revision (0: the newest)");

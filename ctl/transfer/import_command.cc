@@ -318,7 +318,7 @@ class Import final : public v3::ClientCommand {
                  "  quoratectl import config/ --prefix app/ --flatten --prune --diff  # review\n"
                  "  quoratectl import config/ --prefix app/ --flatten --prune --yes   # apply",
              .group = Group::key_value,
-             .first_argument = cli::Argument::path}} {
+             .arguments = {cli::Argument::path}}} {
     flags().add("format", format_,
                 "ndjson, json, yaml, properties or env; for a bare list of records, etcd or kv "
                 "(default: inferred from the file's name or content)");

@@ -3,13 +3,13 @@
 
 #include <string>
 
+#include "common/client/errors.h"
 #include "common/json/reader.h"
 #include "ctl/v2/cluster.h"
 
 namespace quorate::ctl::v2 {
 
-inline constexpr const char* kNoJson =
-    "client: response is invalid json. The endpoint is probably not valid etcd cluster endpoint";
+using client::kNoJson;
 
 // /v2/members and /v2/auth report an error as {"message":"..."}.
 [[nodiscard]] inline std::string message_of(const Response& response) {

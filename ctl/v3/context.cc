@@ -49,7 +49,7 @@ Outcome<> ClientCommand::run(Invocation& invocation, const std::vector<std::stri
   auto done = run(context, args);
   if (!done && mentions(done.error().text, client::kLeaseNotFound)) {
     if (const auto flag = find_flag("--lease")) warn_of_rounded_lease(context, flag->text());
-    if (about().first_argument == cli::Argument::lease_id) {
+    if (about().argument(0) == cli::Argument::lease_id) {
       for (const std::string& id : args) warn_of_rounded_lease(context, id);
     }
   }

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "common/client/errors.h"
+#include "ctl/shell/io/child.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -12,14 +13,9 @@ struct NextStep {
   std::string_view advice;
 };
 constexpr auto kNextSteps = std::to_array<NextStep>({
-    {"unsupported output format",
-     "-w takes simple, json, table, fields or protobuf. `export --format yaml` writes keys as "
-     "YAML."},
-    {"not supported as output format", "Omit -w, or try -w json."},
-    {"invalid permission type", "The types are read, write and readwrite."},
-    {"executable file not found", "A command line for a shell needs: -- sh -c 'LINE'"},
+    {kNotInPath, "A command line for a shell needs: -- sh -c 'LINE'"},
     {client::kRootUserMissing.words, "Create it first, with `user add root`."},
-    {"probably not valid etcd cluster endpoint",
+    {client::kNoJson,
      "The endpoint may be a peer port, or the server may have v2 disabled (--enable-v2)."},
 });
 

@@ -72,8 +72,7 @@ ChildEnd not_started(const std::string& program, int error) {
     return {1, fmt::format("fork/exec {}: {}{}", program, go_errno(error),
                            script_error(program, error))};
   }
-  const std::string reason =
-      error == ENOENT ? "executable file not found in $PATH" : go_errno(error);
+  const std::string reason = error == ENOENT ? kNotInPath : go_errno(error);
   return {1, fmt::format("exec: {}: {}", go_quoted(program), reason)};
 }
 

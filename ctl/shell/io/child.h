@@ -11,6 +11,7 @@
 namespace quorate::ctl {
 
 inline constexpr int kStatusOfSignal = 255;
+inline constexpr const char* kNotInPath = "executable file not found in $PATH";  // Go's words
 // Processes may outlive a program by this long, as a `tee` does that writes the last lines.
 inline constexpr std::chrono::seconds kLeftoverTime{1};
 

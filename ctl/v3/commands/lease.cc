@@ -128,7 +128,7 @@ class LeaseRevoke final : public ClientCommand {
                            "  quoratectl lease revoke 32695410dcc0ca06\n"
                            "  quoratectl lease list -l | grep ' jobs/' | quoratectl lease revoke -",
                        .group = Group::none,
-                       .first_argument = cli::Argument::lease_id}} {}
+                       .arguments = {cli::Argument::lease_id}}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (args.empty()) return wrong_args();
@@ -153,7 +153,7 @@ class LeaseTimeToLive final : public ClientCommand {
                        .examples = "  quoratectl lease timetolive 32695410dcc0ca06\n"
                                    "  quoratectl lease timetolive 32695410dcc0ca06 --keys",
                        .group = Group::none,
-                       .first_argument = cli::Argument::lease_id}} {
+                       .arguments = {cli::Argument::lease_id}}} {
     flags().add("keys", has_keys_, "also show the keys attached to the lease");
   }
 

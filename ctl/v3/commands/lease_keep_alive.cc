@@ -32,7 +32,7 @@ class LeaseKeepAlive final : public ClientCommand {
                        .examples = "  quoratectl lease keep-alive 32695410dcc0ca06\n"
                                    "  quoratectl lease keep-alive 32695410dcc0ca06 --once",
                        .group = Group::none,
-                       .first_argument = cli::Argument::lease_id}} {
+                       .arguments = {cli::Argument::lease_id}}} {
     flags().add("once", is_once_, "renew the lease once and exit");
   }
 

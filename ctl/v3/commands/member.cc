@@ -115,7 +115,8 @@ class MemberRemove final : public ClientCommand {
                        .description = "",
                        .examples = "  quoratectl member remove m3\n"
                                    "  quoratectl member remove 8e9e05c52164694d",
-                       .group = Group::none}} {}
+                       .group = Group::none,
+                       .arguments = {cli::Argument::member}}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (args.size() != 1) return wrong_args();
@@ -137,7 +138,8 @@ class MemberUpdate final : public ClientCommand {
              .summary = "Change a member's peer URLs",
              .description = "Changes the peer URLs at which the other members reach a member.",
              .examples = "  quoratectl member update m3 --peer-urls=http://10.0.0.5:2380",
-             .group = Group::none}} {
+             .group = Group::none,
+             .arguments = {cli::Argument::member}}} {
     flags().add("peer-urls", peer_urls_, "the member's peer URLs, comma separated");
   }
 
@@ -169,7 +171,8 @@ class MemberPromote final : public ClientCommand {
                        .description = "Promotes a learner to a voting member. The learner must "
                                       "have caught up with the leader.",
                        .examples = "  quoratectl member promote m4",
-                       .group = Group::none}} {}
+                       .group = Group::none,
+                       .arguments = {cli::Argument::member}}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (args.size() != 1) return wrong_args();

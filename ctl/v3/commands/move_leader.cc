@@ -17,7 +17,8 @@ class MoveLeader final : public ClientCommand {
                                       "include the current leader.",
                        .examples = "  quoratectl move-leader m2\n"
                                    "  quoratectl move-leader c89feb932daef420",
-                       .group = Group::maintenance}} {}
+                       .group = Group::maintenance,
+                       .arguments = {cli::Argument::member}}} {}
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override;
 };

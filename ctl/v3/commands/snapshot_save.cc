@@ -401,7 +401,7 @@ class SnapshotSave final : public ClientCommand {
                          "  quoratectl snapshot save s3://backups/manual/ --recipients public.txt\n"
                          "  quoratectl --endpoints=10.0.0.1:2379 snapshot save backup.db",
              .group = Group::none,
-             .first_argument = cli::Argument::path}} {
+             .arguments = {cli::Argument::path}}} {
     flags().add("compress", compresses_, "Compress the snapshot with zstd");
     flags().add("consistency", consistency_,
                 "l (linearizable: confirmed by a quorum) or s (serializable: a stale snapshot of "

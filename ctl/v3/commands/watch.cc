@@ -300,7 +300,8 @@ class Watch final : public ClientCommand {
                          "  quoratectl watch foo -- sh -c 'env | grep ETCD_WATCH_'\n"
                          "  ETCDCTL_WATCH_KEY=foo quoratectl watch -- ./on-change.sh\n"
                          "  echo 'watch foo --rev=1' | quoratectl watch -i",
-             .group = Group::key_value}} {
+             .group = Group::key_value,
+             .arguments = {cli::Argument::key, cli::Argument::key}}} {
     watch_.declare(flags());
     flags().add("resume", resume_, "keep the position in this file, and resume from it");
   }

@@ -368,7 +368,8 @@ class MemberReplace final : public ClientCommand {
                        .examples =
                            "  quoratectl member replace m3 m4 # m4 joins with quorate --join\n"
                            "  quoratectl member replace m3 m4 --peer-urls=http://10.0.0.4:2380",
-                       .group = Group::none}} {
+                       .group = Group::none,
+                       .arguments = {cli::Argument::member}}} {
     flags().add("peer-urls", peer_urls_,
                 "the new member's peer URLs, comma separated; without them, wait for it to join");
   }

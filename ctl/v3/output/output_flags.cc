@@ -10,7 +10,11 @@ void OutputFlags::declare(FlagSet& flags) {
 
 Outcome<std::unique_ptr<Printer>> OutputFlags::printer(std::ostream& out, std::ostream& err) const {
   const auto format = parse_output_format(write_out);
-  if (!format) return Failure{kExitBadFeature, "unsupported output format"};
+  if (!format) {
+    return Failure{kExitBadFeature, "unsupported output format"}.advising(
+        "-w takes simple, json, table, fields or protobuf. `export --format yaml` writes keys as "
+        "YAML.");
+  }
   return make_printer(*format, hex ? Hex::yes : Hex::no, out, err);
 }
 

@@ -45,7 +45,8 @@ Outcome<> Printer::print(const Report& report) {
     report.fields(lines);
   } else {
     const auto name = std::ranges::find(kNames, format_, [](auto each) { return each.second; });
-    return Failure{kExitBadFeature, std::string{name->first} + " not supported as output format"};
+    return Failure{kExitBadFeature, std::string{name->first} + " not supported as output format"}
+        .advising("Omit -w, or try -w json.");
   }
   return {};
 }

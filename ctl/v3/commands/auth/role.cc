@@ -116,7 +116,8 @@ Outcome<authpb::Permission::Type> permission_type(const std::string& text) {
   const std::string name = absl::AsciiStrToUpper(text);
   authpb::Permission::Type type{};
   if (authpb::Permission::Type_Parse(name, &type)) return type;
-  return bad_args("invalid permission type: " + text);
+  return bad_args("invalid permission type: " + text)
+      .advising("The types are read, write and readwrite.");
 }
 
 class RoleGrant final : public ClientCommand {
@@ -131,7 +132,9 @@ class RoleGrant final : public ClientCommand {
              .examples = "  quoratectl role grant-permission reader read foo\n"
                          "  quoratectl role grant-permission app readwrite app/ --prefix\n"
                          "  quoratectl role grant-permission all read '' --prefix",
-             .group = Group::none}} {
+             .group = Group::none,
+             .arguments = {cli::Argument::other, cli::Argument::other, cli::Argument::key,
+                           cli::Argument::key}}} {
     range_.declare(flags(), "grant");
   }
 
@@ -160,13 +163,15 @@ class RoleGrant final : public ClientCommand {
 class RoleRevoke final : public ClientCommand {
  public:
   RoleRevoke()
-      : ClientCommand{{.use = "revoke-permission <role name> <key> [endkey]",
-                       .summary = "Revoke a permission from a role",
-                       .description = "Revokes a permission from a role. The key or range must be "
-                                      "exactly the one that was granted.",
-                       .examples = "  quoratectl role revoke-permission reader foo\n"
-                                   "  quoratectl role revoke-permission app app/ --prefix",
-                       .group = Group::none}} {
+      : ClientCommand{
+            {.use = "revoke-permission <role name> <key> [endkey]",
+             .summary = "Revoke a permission from a role",
+             .description = "Revokes a permission from a role. The key or range must be "
+                            "exactly the one that was granted.",
+             .examples = "  quoratectl role revoke-permission reader foo\n"
+                         "  quoratectl role revoke-permission app app/ --prefix",
+             .group = Group::none,
+             .arguments = {cli::Argument::other, cli::Argument::key, cli::Argument::key}}} {
     range_.declare(flags(), "revoke");
   }
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "common/boltfile/meta.h"
+#include "ctl/transfer/byte_set.h"
 #include "ctl/transfer/read/entry.h"
 
 namespace quorate::ctl::transfer {
@@ -14,10 +15,8 @@ namespace {
 constexpr std::size_t kUncheckedTokenBytes = std::size_t{16} << 20;
 constexpr std::size_t kTextBytesPerValueByte = 8;  // more than an escape such as \u0000 takes
 
-// JSON and YAML forbid these characters, and their parsers take some for the end of the text.
-bool is_forbidden_control(unsigned char c) {
-  return c < ' ' && c != '\t' && c != '\n';
-}
+// JSON and YAML forbid the other characters, and their parsers take some for the end of the text.
+constexpr ByteSet kAllowedInText = ByteSet{' ', 0xff}.with("\t\n");
 
 }  // namespace
 
@@ -89,9 +88,12 @@ void TextSource::decode(std::string_view bytes) {
   }
   std::string text;
   const Status decoded = decoder_.decode(bytes, text);
-  const auto control = std::ranges::find_if(text, is_forbidden_control);
-  text_.append(text.begin(), control);
-  decoded_lines_ += static_cast<std::uint64_t>(std::count(text.begin(), control, '\n'));
+  const std::string_view allowed{text.data(), kAllowedInText.run(text)};
+  text_ += allowed;
+  for (auto at = allowed.find('\n'); at != allowed.npos; at = allowed.find('\n', at + 1)) {
+    ++decoded_lines_;
+  }
+  const auto control = text.begin() + std::ssize(allowed);
   if (!text.empty()) is_line_empty_ = text.back() == '\n';
   if (control == text.end()) {
     if (!decoded) fail(decoded.error().message);

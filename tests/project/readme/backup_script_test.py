@@ -73,7 +73,7 @@ class BackupScriptTest(unittest.TestCase):
         self.save_context()
 
     def backup(self):
-        return self.execute(self.bin / "quorate-backup", "prod", "backups")
+        return self.execute(self.bin / "quorate-backup", "-v", "prod", "backups")
 
     def drill(self, *words, **variables):
         done = self.execute(self.bin / "quorate-drill", *words, **variables)
@@ -114,6 +114,7 @@ class BackupScriptTest(unittest.TestCase):
         [[_, nightly, weekly]] = [lines for _, kind, lines in PAGE.blocks() if kind == "text"]
         for line in (nightly, weekly):
             self.assertNotIn("%", line)  # cron would turn it into a newline
+            self.assertNotIn(">", line)  # the scripts themselves must be silent
             command = self.localised(line.split(maxsplit=6)[6])
             self.assertEqual(self.succeeds(self.execute("sh", "-c", command)), "")
             [name] = self.files()

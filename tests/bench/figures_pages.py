@@ -21,12 +21,8 @@ ROOT = Path(__file__).resolve().parents[2]
 ALL, SHORT = ROOT / "docs/performance.md", ROOT / "README.md"
 CHART, SIZES_CHART = ROOT / "docs/performance.svg", ROOT / "docs/sizes.svg"
 
-# The README shows the first row with each of these names.
-HEADLINES = ("puts, 300 clients", "reads, 300 clients", "pause after kill -9 of the leader",
-             "memory of a member", command_rows.GET, command_rows.BUILT_GET,
-             f"{command_rows.SAVE}, {command_rows.MILLION}",
-             f"{command_rows.RESTORE}, {command_rows.MILLION}", cost_rows.STEADY.disk_row,
-             cost_rows.CADENCE.disk_row)
+# The README shows the first row with each of these names. The last is a loss by design.
+HEADLINES = ("puts, 300 clients", "reads, 300 clients", "memory of a member", cost_rows.WRITTEN)
 COST_SECTIONS = (cost_rows.SECTION, zone_rows.SECTION)
 SIZE_SECTIONS = tuple(each.section for each in size_rows.SCENARIOS)
 # The other sections stand between the markers "figures".

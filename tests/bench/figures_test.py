@@ -11,7 +11,8 @@ import command_rows
 import cost_rows
 import size_page
 from chart import PLOT_LEFT, PLOT_RIGHT, WIDTH, chart_of
-from figures_pages import HEADLINES, caption_of, headlines, parts_of, report_of, tables_of
+from figures_pages import (HEADLINES, LOSS, caption_of, headlines, parts_of, readme_figures,
+                           report_of, tables_of)
 from kv_steps import p99_sample
 from long_checks import Period, Record, checks_of
 from results import (OVERLOADED, SATURATED, Results, Sample, median_with_spread, number,
@@ -113,11 +114,11 @@ class Reports(unittest.TestCase):
         self.assertIn("§ In at least one run, the machine itself stalled", report(0.19, 0.1))
         self.assertNotIn("§", report(0.19, 0.02) + report(0.002, 0.002))
 
-    def test_headlines_come_from_the_cluster_and_the_commands(self):
+    def test_headlines_come_from_the_cluster_and_the_costs(self):
         results = add(empty(), HEADLINES[0], "/s", [111], [222])
         add(results, HEADLINES[0], "/s", [555], [666], section="one server")
         add(results, "another row", "s", [444], [333], [SATURATED], section=command_rows.SECTION)
-        add(results, command_rows.GET, "ms", [888], [777], section=command_rows.SECTION)
+        add(results, cost_rows.WRITTEN, "bytes", [888], [777], section=cost_rows.SECTION)
         short = readme_of(results)
         for part in ("| 111 | 222 |", "| 888 | 777 |"):
             self.assertIn(part, short)
@@ -152,13 +153,16 @@ class Reports(unittest.TestCase):
                           for marker, part in parts_of(results).items()},
                          {"figures": [HEADLINES[0]], "commands": ["get"], "costs": ["disk"]})
 
-    def test_every_headline_but_the_cadence_is_measured_three_times(self):
-        scenarios = cluster_rows.SCENARIOS + command_rows.SCENARIOS + cost_rows.SCENARIOS
-        names = {name for scenario in scenarios if scenario.repetitions >= 3
+    def test_every_headline_is_measured_more_than_once(self):
+        names = {name for scenario in cluster_rows.SCENARIOS + cost_rows.SCENARIOS
+                 if scenario.repetitions > 1
                  for step in scenario.steps for name in step.name.split("; ")}
-        self.assertIn(cost_rows.STEADY.name, names)
-        self.assertEqual(set(HEADLINES) - names, {cost_rows.STEADY.disk_row,
-                                                  cost_rows.CADENCE.disk_row})
+        self.assertLessEqual(set(HEADLINES), names)
+
+    def test_the_readme_has_four_rows_and_one_is_a_loss(self):
+        _, _, *rows = (line for line in readme_figures().splitlines() if line.startswith("|"))
+        self.assertEqual(len(rows), 4)
+        self.assertTrue(any(LOSS.search(row) for row in rows), rows)
 
 
 class Saved(unittest.TestCase):

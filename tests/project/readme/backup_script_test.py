@@ -114,7 +114,7 @@ class BackupScriptTest(unittest.TestCase):
         [[_, nightly, weekly]] = [lines for _, kind, lines in PAGE.blocks() if kind == "text"]
         for line in (nightly, weekly):
             self.assertNotIn("%", line)  # cron would turn it into a newline
-            self.assertNotIn(">", line)  # the scripts themselves must be silent
+            self.assertNotIn(">", line)  # the scripts themselves must print nothing
             command = self.localised(line.split(maxsplit=6)[6])
             self.assertEqual(self.succeeds(self.execute("sh", "-c", command)), "")
             [name] = self.files()

@@ -35,7 +35,8 @@ from support.waiting import WAIT_SECONDS, Wrong
 from support.x509_writer import Certificate, certificates_pem, key_pem, revocation_list
 
 ETCD = require("etcd")
-DOCS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../docs/security.md")
+DOCS = os.path.join(os.path.dirname(os.path.abspath(__file__)),
+                    "../../../docs/reference/details.md")
 # A server names all its CAs in each handshake, and that message has at most 64 KiB.
 CASES_AT_ONCE = 100
 OWN = Certificate("CN=own", ("P-256", "own"), names="IP:127.0.0.1", is_ca=True)
@@ -184,7 +185,7 @@ def compare_differing_cases(options):
         if results[place] != (not is_accepted, is_accepted):
             wrong.append(f"{words}: on the {place}, etcd and Quorate: {results[place]}\n  {case}")
         if words not in docs:
-            wrong.append(f'docs/security.md lacks the difference "{words}"')
+            wrong.append(f'docs/reference/details.md lacks the difference "{words}"')
     return wrong
 
 

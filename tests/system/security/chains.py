@@ -180,7 +180,7 @@ def cases_of_newer_go():
 
 
 def differing_cases():
-    """Yields (the words of docs/security.md, the case, where it counts, whether Quorate accepts).
+    """Yields (the words of the manual, the case, where it counts, whether Quorate accepts).
     etcd does the opposite."""
     yield "RSA key", case(leaf={"key": ("RSA-1024", 0)}), "peer port", False
     yield "RSA key", case(root={"key": ("RSA-1024", 0)}), "client port", False

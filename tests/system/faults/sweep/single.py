@@ -51,7 +51,7 @@ class SingleCase:
 
     def may_lose_tail(self):
         """Sectors that vanish from the end of the WAL look like a write that a power cut has
-        interrupted. No single server can tell the two apart (docs/recovery.md)."""
+        interrupted. No single server can tell the two apart (docs/reference/details.md)."""
         return self.case.page.kind == "WAL tail" and self.case.fault not in (*FLIPS, READ_ERROR)
 
     def run_process(self, is_first):

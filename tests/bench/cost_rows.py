@@ -189,7 +189,7 @@ SCENARIOS = [
              repetitions=2, has_tls=True, budget_seconds=330),
     # The first step that runs creates the pods.
     Scenario(SECTION, 3, [Step(WRITTEN, measure_written), Step(LISTED, measure_lists)],
-             repetitions=2, is_fresh=True, has_tls=True, budget_seconds=60),
+             repetitions=3, is_fresh=True, has_tls=True, budget_seconds=90),
     Scenario(CADENCE_SECTION, 1, [Step(CADENCE.name, CADENCE.measure_second_cycle)],
              repetitions=1, is_fresh=True, has_tls=True),
 ]

@@ -153,9 +153,9 @@ class Reports(unittest.TestCase):
                           for marker, part in parts_of(results).items()},
                          {"figures": [HEADLINES[0]], "commands": ["get"], "costs": ["disk"]})
 
-    def test_every_headline_is_measured_more_than_once(self):
+    def test_every_headline_is_measured_three_times(self):
         names = {name for scenario in cluster_rows.SCENARIOS + cost_rows.SCENARIOS
-                 if scenario.repetitions > 1
+                 if scenario.repetitions >= 3
                  for step in scenario.steps for name in step.name.split("; ")}
         self.assertLessEqual(set(HEADLINES), names)
 

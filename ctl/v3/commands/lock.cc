@@ -91,7 +91,7 @@ Lock::Lock()
                "  zcat dump.gz | quoratectl lock --stdin load psql\n"
                "  quoratectl lock --wait 5m deploy ./deploy.sh\n"
                "  quoratectl lock --no-wait --terminate --ttl 60 backup ./backup.sh\n"
-               "  quoratectl put ran/report yes --if-absent --ttl 23h && ./report.sh # for cron",
+               "  quoratectl put ran/job yes --if-absent --ttl 23h >/dev/null && ./job # for cron",
            .group = Group::concurrency}} {
   in_seconds_.add("ttl", ttl_seconds_, "");
   add_flag(

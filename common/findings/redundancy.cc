@@ -83,6 +83,12 @@ bool has_unknown_links(const MemberState& from, const Voters& voters) {
 // A commit index would not do: a follower learns of a commit after the client.
 Survivor survivor_of(const ClusterState& state) {
   if (!state.others.empty()) return {};  // it is unknown which cluster is meant
+  // A member that the viewer cannot reach may still run, and have newer writes.
+  if (!state.viewer.empty()) {
+    return {.advice =
+                " First run `quoratectl status` with all members in --endpoints, because another "
+                "member may still run and have newer writes."};
+  }
   const auto rank = [](const MemberState& member) {
     return std::tuple{member.responds, !member.is_corrupt, member.position, !member.is_learner};
   };

@@ -71,8 +71,7 @@ class Cluster(ConsoleCase):
         self.tab.sees(".findings", f"{first.name} is unreachable")
         self.tab.sees(".findings", "The cluster stops if one more member fails.")
         second.kill()
-        self.tab.sees(".findings", f"--force-new-cluster, once. Of the members that respond, "
-                                   f"choose {member.name}.")
+        self.tab.sees(".findings", "--force-new-cluster, once. First run quoratectl status with")
         self.tab.sees("#notice", f"{member.name} has no leader. It cannot reach 2 of 3 members.")
         self.tab.sees(".leases", "No leader")
         self.open("keys", key="kept")

@@ -42,4 +42,8 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
   return row.back();
 }
 
+bool ends_like(std::string_view name, std::string_view word) {
+  return count_typos(name.substr(name.find_last_of("_-") + 1), word).has_value();
+}
+
 }  // namespace quorate

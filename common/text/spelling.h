@@ -12,6 +12,9 @@ namespace quorate {
 // name allows more. Letter case, dashes, underscores and slashes do not count.
 [[nodiscard]] std::optional<std::size_t> count_typos(std::string_view typed, std::string_view name);
 
+// True if the last word of a flag's or a variable's name may be a misspelled `word`.
+[[nodiscard]] bool ends_like(std::string_view name, std::string_view word);
+
 // Only the letters and digits, in lower case.
 [[nodiscard]] std::string bare_name(std::string_view name);
 

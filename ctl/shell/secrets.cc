@@ -10,6 +10,7 @@
 #include "common/fs/text_file.h"
 #include "common/pack/age_keys.h"
 #include "common/text/comma_list.h"
+#include "common/text/spelling.h"
 #include "ctl/shell/completion.h"
 #include "ctl/shell/text/shown.h"
 
@@ -64,9 +65,12 @@ std::string without_secret(std::string_view name, const std::string& value) {
   if (pack::has_secret_key(value)) return kMask;
   const std::string lower = absl::AsciiStrToLower(std::string{name});
   const auto has = [&](const char* part) { return lower.find(part) != std::string::npos; };
-  const bool names_secret = has("pass") || has("pwd") || has("secret") || has("token");
+  const bool names_secret =
+      has("pass") || has("pwd") || has("secret") || has("token") || ends_like(name, "password");
   if (names_secret && !value.empty() && !lower.ends_with("file")) return kMask;
-  if (has("user") || lower == "-u" || lower == "--u") return masked_login(value);
+  if (has("user") || ends_like(name, "user") || lower == "-u" || lower == "--u") {
+    return masked_login(value);
+  }
   return join_commas(without_passwords(split_commas(value)));
 }
 

@@ -20,7 +20,9 @@ std::string loggable(std::string_view name, std::string_view value) {
   const bool is_login = has("join") || has("discovery") || has("rootpas");
   const bool is_token = has("token") && !has("cluster") && !has("authtoken") && !is_login;
   if (has(is_login ? "pas" : "pass") || has("pwd") || has("secret") || is_token) return "***";
-  const bool names_user = has("user") || has("credential") || bare.ends_with("auth");
+  if (ends_like(name, "password")) return "***";
+  const bool names_user =
+      has("user") || ends_like(name, "user") || has("credential") || bare.ends_with("auth");
   if (const auto colon = value.find(':'); names_user && colon != value.npos) {
     return std::string{value.substr(0, colon)} + ":***";
   }

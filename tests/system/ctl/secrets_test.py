@@ -45,7 +45,8 @@ class Output(SecretsCase):
                       f"--auth-jwt-token={SECRET}"):
             self.check_masked(f"{at} --debug {flags} get k")
         for name in ("ETCDCTL_PASSWORD", "ETCDCTL_AUTH_JWT_TOKEN", "ETCDCTL_USER",
-                     "QUORATECTL_DEFAULT_PASSWORD", "ETCDCTL_USERNAME", "ETCDCTL_PASSWD"):
+                     "QUORATECTL_DEFAULT_PASSWORD", "ETCDCTL_USERNAME", "ETCDCTL_PASSWD",
+                     "ETCDCTL_PASWORD", "ETCDCTL_PSASWORD", "ETCDCTL_USR"):
             self.check_masked(f"{at} --debug get k", **{name: f"root:{SECRET}"})
         self.check_masked(f"{at} get k", ETCDCTL_PEERS=f"http://a:1,http://root:{SECRET}@b:1")
 

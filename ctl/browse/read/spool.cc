@@ -42,9 +42,10 @@ Status Spool::for_each(FunctionRef<Status(const std::string& message)> visit) co
 }
 
 Error Spool::file_error(const Error& cause) const {
-  return {Code::internal, fmt::format("cannot keep the old values in {}: {}. Set TMPDIR to another "
-                                      "directory",
-                                      directory_, system_reason(cause))};
+  return {Code::internal,
+          fmt::format("cannot keep a temporary file in {}: {}. Set TMPDIR to another "
+                      "directory",
+                      directory_, system_reason(cause))};
 }
 
 }  // namespace quorate::ctl::browse

@@ -67,8 +67,11 @@ class TreeBuilder {
 
   [[nodiscard]] YamlProblem failure() const {
     if (parser_.error != YAML_READER_ERROR) {
-      return {string_of_libyaml(parser_.problem), parser_.problem_mark,
-              string_of_libyaml(parser_.context), parser_.context_mark};
+      const std::string context = string_of_libyaml(parser_.context);
+      const bool is_of_alias = context == "while scanning an alias";
+      return {string_of_libyaml(parser_.problem) +
+                  (is_of_alias ? "; quote a value that begins with *" : ""),
+              parser_.problem_mark, context, parser_.context_mark};
     }
     // For a control character, libyaml has only the offset.
     const unsigned char* const text = parser_.input.string.start;

@@ -235,6 +235,12 @@ TEST_CASE("of several merged maps, the first one wins") {
   CHECK(from_file("a: &a {name: a}\nb: &b {name: b}\n<<: [*a, *b]\n").member.name == "a");
 }
 
+TEST_CASE("a value that begins with a star needs quotes, and the error says so") {
+  for (const char* file : {"host-whitelist: *.example.com\n", "cors: *\n", "cors: *a\n"}) {
+    CHECK(error_of(file).ends_with("quote a value that begins with *"));
+  }
+}
+
 TEST_CASE("aliases may repeat 1 MiB") {
   const auto many = [](const std::string& item, int count) {
     std::string list = "[";

@@ -1,7 +1,8 @@
 #include "common/cli/man_page.h"
 
-#include <absl/strings/ascii.h>
 #include <algorithm>
+
+#include <absl/strings/ascii.h>
 
 #include "common/version.h"
 

@@ -1,9 +1,10 @@
 #include "common/http/proxy.h"
 
-#include <absl/strings/ascii.h>
 #include <algorithm>
 #include <arpa/inet.h>
 #include <charconv>
+
+#include <absl/strings/ascii.h>
 
 #include "common/json/base64.h"
 #include "common/text/comma_list.h"

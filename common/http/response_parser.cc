@@ -1,7 +1,6 @@
 #include "common/http/response_parser.h"
 
 #include <absl/strings/ascii.h>
-
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>

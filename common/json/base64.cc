@@ -1,9 +1,10 @@
 #include "common/json/base64.h"
 
-#include <absl/strings/escaping.h>
-#include <absl/strings/str_replace.h>
 #include <algorithm>
 #include <cstdint>
+
+#include <absl/strings/escaping.h>
+#include <absl/strings/str_replace.h>
 
 namespace quorate::json {
 namespace {

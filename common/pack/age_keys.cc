@@ -1,11 +1,12 @@
 #include "common/pack/age_keys.h"
 
-#include <absl/strings/ascii.h>
 #include <algorithm>
 #include <array>
 #include <cstdint>
 #include <optional>
 #include <sstream>
+
+#include <absl/strings/ascii.h>
 
 #include "common/fs/text_file.h"
 #include "common/text/comma_list.h"

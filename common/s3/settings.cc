@@ -1,6 +1,5 @@
 #include "common/s3/settings.h"
 
-#include <absl/strings/ascii.h>
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
@@ -8,6 +7,8 @@
 #include <map>
 #include <sstream>
 #include <strings.h>
+
+#include <absl/strings/ascii.h>
 
 #include "common/fs/text_file.h"
 #include "common/http/proxy.h"

@@ -1,9 +1,9 @@
 #include "common/s3/signature.h"
 
-#include <absl/strings/escaping.h>
 #include <array>
 #include <vector>
 
+#include <absl/strings/escaping.h>
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <openssl/evp.h>

@@ -1,6 +1,7 @@
 #include "common/text/printable.h"
 
 #include <algorithm>
+
 #include <utf8proc.h>
 
 #include "common/text/utf8.h"

@@ -1,9 +1,10 @@
 #include "ctl/shell/environment.h"
 
-#include <absl/strings/ascii.h>
-#include <absl/strings/str_replace.h>
 #include <algorithm>
 #include <ostream>
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_replace.h>
 
 #include "common/clock.h"
 #include "common/log/log_line.h"

@@ -1,10 +1,10 @@
 #include "ctl/shell/secrets.h"
 
-#include <absl/strings/ascii.h>
 #include <algorithm>
 #include <array>
 #include <filesystem>
 
+#include <absl/strings/ascii.h>
 #include <fmt/format.h>
 
 #include "common/fs/text_file.h"

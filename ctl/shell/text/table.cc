@@ -1,11 +1,12 @@
 #include "ctl/shell/text/table.h"
 
-#include <absl/strings/ascii.h>
-#include <absl/strings/str_replace.h>
-#include <absl/strings/str_split.h>
 #include <algorithm>
 #include <limits>
 #include <string_view>
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_replace.h>
+#include <absl/strings/str_split.h>
 
 #include "common/text/printable.h"
 

@@ -1,12 +1,12 @@
 #include "ctl/v3/commands/kv_requests.h"
 
-#include <absl/strings/ascii.h>
 #include <algorithm>
 #include <array>
 #include <chrono>
 #include <ostream>
 #include <thread>
 
+#include <absl/strings/ascii.h>
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"

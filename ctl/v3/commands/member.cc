@@ -1,6 +1,6 @@
-#include <absl/strings/match.h>
 #include <ostream>
 
+#include <absl/strings/match.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 

@@ -1,10 +1,10 @@
-#include <absl/strings/ascii.h>
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <optional>
 #include <ostream>
 
+#include <absl/strings/ascii.h>
 #include <fmt/format.h>
 
 #include "common/boltfile/trailer.h"

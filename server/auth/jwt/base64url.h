@@ -1,10 +1,11 @@
 // Base64 as tokens use it (RFC 7515 §2): the URL-safe alphabet, no padding.
 #pragma once
 
-#include <absl/strings/escaping.h>
 #include <optional>
 #include <string>
 #include <string_view>
+
+#include <absl/strings/escaping.h>
 
 namespace quorate::auth {
 

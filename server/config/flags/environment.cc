@@ -1,11 +1,11 @@
 #include "server/config/flags/environment.h"
 
-#include <absl/strings/ascii.h>
-#include <absl/strings/str_replace.h>
 #include <algorithm>
 #include <map>
 #include <set>
 
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_replace.h>
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"

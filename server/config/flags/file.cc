@@ -1,6 +1,5 @@
 #include "server/config/flags/file.h"
 
-#include <absl/strings/str_replace.h>
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
@@ -11,6 +10,7 @@
 #include <sys/stat.h>
 #include <utility>
 
+#include <absl/strings/str_replace.h>
 #include <fmt/format.h>
 
 #include "common/text/comma_list.h"

@@ -1,9 +1,5 @@
 #include "server/v3/handlers/handlers.h"
 
-#include <absl/strings/ascii.h>
-#include <absl/strings/numbers.h>
-#include <absl/strings/str_replace.h>
-#include <absl/strings/str_split.h>
 #include <algorithm>
 #include <charconv>
 #include <functional>
@@ -14,6 +10,10 @@
 #include <utility>
 #include <vector>
 
+#include <absl/strings/ascii.h>
+#include <absl/strings/numbers.h>
+#include <absl/strings/str_replace.h>
+#include <absl/strings/str_split.h>
 #include <boost/algorithm/string/classification.hpp>
 #include <boost/algorithm/string/split.hpp>
 

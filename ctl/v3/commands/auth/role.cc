@@ -1,6 +1,6 @@
-#include <absl/strings/ascii.h>
 #include <algorithm>
 
+#include <absl/strings/ascii.h>
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"

@@ -129,7 +129,7 @@ WRITES = [
     writes("Lease/LeaseRevoke", ID=stores.lease_with_keys),
     writes("Lock/Lock", name=Bench.prefix, lease=Bench.lease),
     writes("Lock/Unlock", key=held_lock),
-    writes("Election/Campaign", name=Bench.prefix, lease=Bench.lease, value=value),
+    writes("Election/Campaign", name=Bench.prefix, lease=Bench.lease, value=b"candidate"),
     writes("Election/Proclaim", leader=election, value=value),
     reads("Election/Leader", name=lambda bench: election(bench)["name"]),
     reads("Election/Observe", name=lambda bench: election(bench)["name"], until=b"leader"),

@@ -8,6 +8,7 @@ from results import number
 
 # Each is added to both sides of a ratio, so that a header or a tick more is no finding.
 SLACK = {"cpu_ms": 0.01, "kilobytes": 1.0, "syncs": 4.0, "round_trips": 4.0}
+PAGE_KILOBYTES = 100  # pages bound a client's memory, so each may take a round trip
 NAMES = {"cpu_ms": "CPU ms", "kilobytes": "kB", "syncs": "syncs", "round_trips": "round trips"}
 FLOOR_FACTOR = 2  # a feature may cost so many times its floor
 
@@ -35,8 +36,9 @@ class Result:
 
     def ratios(self) -> dict[str, float]:
         ours, other = dataclasses.asdict(self.cost), dataclasses.asdict(self.reference_cost)
-        return {name: (ours[name] + slack) / (other[name] + slack)
-                for name, slack in SLACK.items() if name != "cpu_ms" or ours[name]}
+        slack = SLACK | {"round_trips": SLACK["round_trips"] + other["kilobytes"] / PAGE_KILOBYTES}
+        return {name: (ours[name] + each) / (other[name] + each)
+                for name, each in slack.items() if name != "cpu_ms" or ours[name]}
 
     def worst_ratio(self) -> float:
         """Equal counts are the usual case, and do not hide a lower CPU time."""

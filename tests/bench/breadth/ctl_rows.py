@@ -177,7 +177,11 @@ IMPORT_LEASED = row("import --prefix", Bench.prefix,
                     lambda bench: file_of(bench, bench.inputs.items, has_ttls=True),
                     note="with many leases", writes=True, floor=floor_of(IMPORT_SOME))
 IMPORT = row("import --prefix", Bench.prefix, file_of, writes=True)
-TRANSACTIONS = Floor("transactions over gRPC", unprepared(Bench.fill))
+TRANSACTIONS = Floor("a command, and transactions over gRPC",
+                     unprepared(lambda bench: (bench.command("get", "key"), bench.fill())))
+FACTS = Floor("endpoint status, member list and /metrics", unprepared(lambda bench: (
+    bench.command("endpoint status"), bench.command("member list"),
+    bench.http("GET", "/metrics", Accept_Encoding="gzip"))))
 
 READS = [
     GET, GET_PREFIX, GET_KEYS, GET_BIG, VERSION, STATUS, HASH, REPLAY_ALL, HISTORY,
@@ -212,7 +216,7 @@ READS = [
     row("alarm list"),
     row("alarm disarm"),
     row("endpoint health"),
-    row("status", floor=times(2, floor_of(STATUS))),
+    row("status", floor=FACTS),
     row("top -n 1 --interval=100ms", floor=times(2, floor_of(STATUS))),
     row("downgrade validate", "3.6", floor=floor_of(STATUS)),
     row("migrate status", floor=floor_of(HASH)),

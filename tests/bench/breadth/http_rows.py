@@ -59,9 +59,9 @@ def fill_v2(bench: Bench) -> None:
     bench.put(BIG, bench.inputs.value)
 
 
-def v2_index(bench: Bench) -> int:
+def v2_index(bench: Bench, value: bytes = b"") -> int:
     """Of a change of the key "watched"."""
-    response = v2(bench, "PUT", b"watched", value=bench.inputs.value)
+    response = v2(bench, "PUT", b"watched", value=value or bench.inputs.value)
     return json.loads(response)["node"]["modifiedIndex"]
 
 

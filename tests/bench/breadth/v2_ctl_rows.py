@@ -32,7 +32,8 @@ def empty_directory(bench: Bench) -> bytes:
 
 
 def before_a_change(bench: Bench) -> int:
-    return v2_index(bench) - 1
+    """The value is short, because `exec-watch` passes it in a variable."""
+    return v2_index(bench, b"value") - 1
 
 
 def manages_accounts(bench: Bench) -> None:

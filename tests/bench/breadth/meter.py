@@ -17,7 +17,7 @@ from servers import Cluster, Contender
 SYNCS = "etcd_disk_wal_fsync_duration_seconds_count"
 SAMPLE_SECONDS = 0.05  # short work is repeated for about this long
 REPEATS_MAX = 100
-BATCH_SECONDS = 0.11  # both servers pass their writes to the backend after 100 ms
+BATCH_SECONDS = 0.11  # etcd commits its backend after 100 ms
 PAUSE_SECONDS = 0.01
 QUIET_SHARE = 0.1  # of a CPU
 
@@ -70,7 +70,7 @@ class Meter:
 
     def _sample(self, row: Row, way: Way, repeats: int) -> tuple[float, float]:
         """For one piece of work: its CPU seconds, and the seconds with its preparation."""
-        begun, syncs = time.monotonic(), self._syncs()
+        syncs, begun = self._syncs(), time.monotonic()
         works = [way(self.bench) for _ in range(repeats)]
         for work in works:
             next(work)
@@ -91,7 +91,10 @@ class Meter:
 
     def _settle(self, writes: bool) -> None:
         """Lets the members end the work that follows a response."""
-        time.sleep(BATCH_SECONDS if writes else 0)
+        if writes and self.bench.cluster.contender.name == "etcd":
+            time.sleep(BATCH_SECONDS)
+        elif writes:  # Quorate may commit only after a second, but this call waits for its backend
+            self.bench.setup("Inspect/Usage", prefix=b"absent/")
         for _ in range(1000):
             before = self.bench.cluster.cpu_seconds()
             time.sleep(PAUSE_SECONDS)

@@ -125,7 +125,7 @@ paths:
           description: >-
             Renews the key's lease, and writes nothing. Takes neither a body nor ttl, and needs
             write permission for all keys of the lease.
-          schema: {type: boolean}
+          schema: {type: boolean, enum: [true]}
         - $ref: "#/components/parameters/If-Match"
         - $ref: "#/components/parameters/If-None-Match"
       requestBody:

@@ -124,7 +124,10 @@ struct Given {
   std::array<bool, kParameters.size()> known{};
   std::optional<std::string> unknown;  // the first such name
 
-  [[nodiscard]] bool has_prefix() const { return known.front(); }
+  [[nodiscard]] bool has(std::string_view name) const {
+    const auto found = std::ranges::find(kParameters, name, &Parameter::name);
+    return known.at(static_cast<std::size_t>(found - kParameters.begin()));
+  }
 };
 
 Error bad_escape() {
@@ -188,7 +191,7 @@ Status check_removal(const Request& request, const Given& given) {
   if (!request.is_prefix) {
     return request.is_forced ? Status{invalid("the parameter force needs ?prefix")} : Status{};
   }
-  if (!given.has_prefix()) {
+  if (!given.has("prefix")) {
     return invalid(
         "this path names a prefix; add ?prefix to delete all its keys, or write %2F for a slash at "
         "the end of a key");
@@ -205,6 +208,10 @@ Status check_keys(const Request& request, const Given& given) {
   }
   if (request.action == Action::put && request.is_prefix) {
     return invalid("this path names a prefix; write %2F for a slash at the end of a key");
+  }
+  // A heartbeat has no body, so it would store an empty value without a lease.
+  if (given.has("refresh") && !request.is_refresh) {
+    return invalid("the parameter refresh cannot be false; to store a value, omit it");
   }
   if (request.is_refresh && request.ttl_seconds > 0) {
     return invalid("the parameter refresh renews the TTL that the key has; omit ttl");

@@ -52,7 +52,8 @@ class RefreshTest(MemberCase):
         self.assertEqual([refresh(member, "plain").status, refresh(member, "brief").status,
                           refresh(member, "none", if_match='"2"').status], [409, 404, 404])
         for method, path, body in (("PUT", "a?refresh", b"v"), ("PUT", "a?refresh&ttl=5", None),
-                                   ("PUT", "a/?refresh", None), ("GET", "a?refresh", None)):
+                                   ("PUT", "a/?refresh", None), ("GET", "a?refresh", None),
+                                   ("PUT", "a?refresh=false", None)):
             self.assertEqual(request(member, method, f"/kv/{path}", body).status, 400, path)
         self.assertEqual(request(member, "GET", "/kv/a").body, b"a successor's")
 

@@ -202,6 +202,18 @@ Outcome<> check_own_words(const Command& command, std::vector<std::string> words
   return check_late_flags(command, parsed, err);
 }
 
+// The surplus words of `put` may be a command, which needs both --keep-alive and --.
+std::string keep_alive_advice(const Command& command, const cli::ParsedWords& parsed) {
+  const auto keeps_alive = command.find_flag("--keep-alive");
+  if (!keeps_alive) return "";
+  if (keeps_alive->text() == "true")
+    return parsed.separator ? "" : " A command needs -- before it.";
+  const std::size_t first = parsed.separator.value_or(0);
+  const bool is_command =
+      first > 0 && first < parsed.positionals.size() && !parsed.positionals[first].starts_with('-');
+  return is_command ? " A command after -- needs --keep-alive." : "";
+}
+
 // True if --v2, ETCDCTL_API or, without both, the line itself selects v2. Removes --v2.
 Outcome<bool> is_for_v2(std::vector<std::string>& words, Command& root, Invocation& invocation) {
   const std::string variable = invocation.variable("ETCDCTL_API");
@@ -280,7 +292,8 @@ int run_program(const std::string& program, std::vector<std::string> words,
   }
   if (const Status checked = check_surplus_words(command, without_secrets(own.positionals), err);
       !checked) {
-    return report(with_boolean_advice(bad_args(checked.error().message), command, words), err);
+    const std::string text = checked.error().message + keep_alive_advice(command, *parsed);
+    return report(with_boolean_advice(bad_args(text), command, words), err);
   }
   warn_of_unread_backup(command, parsed->positionals, err);
   invocation.separator = parsed->separator;

@@ -1,5 +1,10 @@
 #include "ctl/keys/kept_put.h"
 
+#include <cerrno>
+#include <filesystem>
+#include <sstream>
+#include <unistd.h>
+
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
@@ -16,6 +21,18 @@ bool may_be_lost(const Registration& registration) {
 Failure loss_of(const Registration& registration, const std::string& name) {
   if (registration.is_gone()) return {v3::kExitLockLost, name + " was lost"};
   return {v3::kExitLockLost, fmt::format("{} may be lost ({})", name, registration.failure_text())};
+}
+
+// A command that cannot start must not replace the key, and then delete it. Returns an errno, or 0.
+int program_error(const std::string& program, const std::string& search_path) {
+  if (program.find('/') != std::string::npos)
+    return ::access(program.c_str(), X_OK) == 0 ? 0 : errno;
+  if (search_path.empty()) return 0;  // the C library has a default
+  std::istringstream folders{search_path + ':'};
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    if (::access((std::filesystem::path{folder} / program).c_str(), X_OK) == 0) return 0;
+  }
+  return ENOENT;
 }
 
 // As under `lock --terminate`, the command gets our signals, and nothing of it outlives the key.
@@ -41,6 +58,13 @@ Outcome<> run_registered(v3::Context& context, Registration& registration, const
 
 Outcome<> put_and_keep(v3::Context& context, const KeptPut& put, const Condition& condition,
                        FunctionRef<Outcome<>(const pb::PutResponse&)> show) {
+  if (!put.command.empty()) {
+    if (const int error = program_error(put.command[0], context.invocation().variable("PATH"));
+        error != 0) {
+      const ChildEnd end = not_started(put.command[0], error);
+      return Failure{end.status, end.error};
+    }
+  }
   const auto client = context.connect();
   if (!client) return client.error();
   const StopSignals stop{context.loop()};

@@ -246,6 +246,24 @@ class OfQuorate(OfBothServers, RegistrationCase):
         holder.expect(0)
         self.assertEqual(self.value(), "")
 
+    def test_a_command_that_cannot_start_leaves_the_key_alone(self):
+        self.start()
+        self.ctl(*self.at, "put", KEY, "old")
+        before = self.stored()
+        for program, words in (("./nope", "no such file"), ("nope", "not found"),
+                               ("/dev/null", "permission denied")):
+            self.ctl(*self.at, "put", KEY, "v", LONG, "--keep-alive", "--", program, status=1)
+            self.assertIn(words, self.stderr)
+            self.assertEqual(self.stored(), before)
+
+    def test_surplus_words_name_what_a_command_needs(self):
+        self.start()
+        for line, words in (("--keep-alive sleep 1", "needs -- before it"),
+                            ("-- sleep 1", "needs --keep-alive"),
+                            ("w --keep-alive -- true", "in quotes.\n")):
+            self.ctl(*self.at, "put", KEY, "v", LONG, *line.split(), status=128)
+            self.assertIn(words, self.stderr)
+
     def test_mistakes(self):
         self.start()
         for line in ("k v", "k v --ttl=9 --", "--ttl=9 -- k v", "k --ttl=9 -- -5",

@@ -123,10 +123,12 @@ class LeaseRevoke final : public ClientCommand {
                                       "With -, reads the IDs from standard input, which may be the "
                                       "output of `lease list`, with or\n"
                                       "without -l. If a lease cannot be revoked, goes on with the "
-                                      "others, and exits with 1.",
-                       .examples =
-                           "  quoratectl lease revoke 32695410dcc0ca06\n"
-                           "  quoratectl lease list -l | grep ' jobs/' | quoratectl lease revoke -",
+                                      "others, and exits with 1.\n\n"
+                                      "`lease list -l` shows only the first key of a lease. So the "
+                                      "example selects the leases that have\nonly one key.",
+                       .examples = "  quoratectl lease revoke 32695410dcc0ca06\n"
+                                   "  quoratectl lease list -l | awk '$4 == 1 && $5 ~ /^jobs\\//' "
+                                   "| quoratectl lease revoke -",
                        .group = Group::none,
                        .arguments = {cli::Argument::lease_id}}} {}
 

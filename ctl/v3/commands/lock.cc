@@ -91,7 +91,10 @@ Lock::Lock()
                "  zcat dump.gz | quoratectl lock --stdin load psql\n"
                "  quoratectl lock --wait 5m deploy ./deploy.sh\n"
                "  quoratectl lock --no-wait --terminate --ttl 60 backup ./backup.sh\n"
-               "  quoratectl put ran/job yes --if-absent --ttl 23h >/dev/null && ./job # for cron",
+               "  # For cron, once a day on one of several machines; 9 means that another one was "
+               "first:\n"
+               "  e=$(quoratectl put ran/job/$(date -I) 1 --if-absent --ttl 2d 2>&1); "
+               "case $? in 0) ./job;; 9) ;; *) echo \"$e\";; esac",
            .group = Group::concurrency}} {
   in_seconds_.add("ttl", ttl_seconds_, "");
   add_flag(

@@ -97,7 +97,10 @@ Report details_report(const pb::ResponseHeader& header, const std::vector<LeaseD
                           lease.key_count == 0 ? "" : shown(lease.first_key)});
     text += details_line(table.rows.back());
     json::Object& object = objects.emplace_back();
-    object.add("id", lease.id).add("ttl", lease.remaining_seconds);
+    // jq and JavaScript round the number, and `lease revoke` takes the hexadecimal form.
+    object.add("id", lease.id)
+        .add("id-hex", lease_text(lease.id))
+        .add("ttl", lease.remaining_seconds);
     object.add("granted-ttl", lease.granted_seconds).add("key-count", lease.key_count);
     if (lease.key_count > 0) object.add("first-key", json::Base64{lease.first_key});
   }
@@ -201,7 +204,7 @@ Outcome<> list_leases_long(Context& context) {
   };
   const auto client = context.connect();
   if (!client) return client.error();
-  const auto listed = (*client)->call(rpc::kLeaseLeases, {}, std::nullopt);
+  const auto listed = (*client)->call(rpc::kLeaseLeases, {}, context.deadline());
   if (!listed) return failed(listed.error());
   std::vector<pb::LeaseTimeToLiveRequest> requests;
   for (const pb::LeaseStatus& lease : listed->leases()) {
@@ -233,6 +236,9 @@ Outcome<> revoke_leases(Context& context, const std::vector<std::string>& args) 
   if (!format) return format.error();
   const auto ids = lease_ids_of(context.input(), args);
   if (!ids) return ids.error();
+  // The command before the pipe may have failed.
+  if (ids->empty())
+    context.err() << "Note: standard input has no lease IDs, so nothing is revoked.\n";
   const auto client = context.connect();
   if (!client) return client.error();
   std::vector<pb::LeaseRevokeRequest> requests;

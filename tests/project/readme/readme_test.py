@@ -81,6 +81,7 @@ MASKS = [
     (r"\b[0-9]+, [0-9]+, [0-9]+, , , , false$", "TERM AND INDICES"),
     (r"\b20[0-9]{2}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z", "WHEN"),
     (r"\b20[0-9]{2}-[0-9]{2}-[0-9]{2} [0-9:]{8} [-+][0-9]{4}", "WHEN"),
+    (r"(?<=ran/report/)20[0-9]{2}-[0-9]{2}-[0-9]{2}$", "DAY"),
     (r"^  n[1-3] +(leader|follower|unreachable) .* 127\.0\.0\.[1-3]:[0-9]+$", r"ROLE \1"),
     (r"^Quorate \S+ is ready", "Quorate VERSION is ready"),
     (r"/\S*/tmp\.\w+/", "TEMPORARY/"),

@@ -2,6 +2,7 @@
 the words after "permission denied"."""
 
 import json
+import os
 import subprocess
 
 from support.cases.cluster_case import ENVIRONMENT, ClusterCase
@@ -72,6 +73,7 @@ class OfBothServers:
                               ("7\r\n".encode("utf-16"), (7,))):
             done = run_ctl(*self.at, "lease", "revoke", "-", input=text, text=False, status=0)
             self.assertEqual(done.stdout.decode(), revoked(*numbers))
+            self.assertEqual(b"no lease IDs" in done.stderr, not numbers)
         done = run_ctl(*self.at, "lease", "revoke", "-", input="8\nlease 9 granted\n", status=3)
         self.assertIn("line 2", done.stderr)
         self.ctl(*self.at, "lease", "revoke", "8", "9", "-w", "table", status=4)
@@ -134,6 +136,45 @@ class OfQuorate(OfBothServers, CulpritCase):
                 output = revoke.communicate(timeout=3 * WAIT_SECONDS)[0]
         self.assertEqual((revoke.returncode, output.count(" revoked\n")), (0, len(numbers)))
         self.assertEqual(self.leases(), set())
+
+    def example(self, command, word):
+        """The line of the command's help that has the word."""
+        return next(line for line in self.ctl(*command.split(), "--help").splitlines()
+                    if word in line and "quoratectl" in line)
+
+    def shell(self, line, *flags):
+        """Runs the line as cron does. Returns all that it prints."""
+        define = f'quoratectl() {{ "$0" {" ".join(flags or self.at)} "$@"; }}; '
+        return subprocess.run(["sh", "-c", define + line, self.quoratectl], text=True, check=False,
+                              env=ENVIRONMENT | {"PATH": os.environ["PATH"]},
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+
+    def test_the_example_of_revoke_deletes_only_the_keys_that_it_lists(self):
+        self.start()
+        grant(self.server, 1, "jobs/1")
+        grant(self.server, 2, "jobs/2", "svc/db")
+        grant(self.server, 3, "my jobs/3")
+        self.assertEqual(self.shell(self.example("lease revoke", "|")), revoked(1))
+
+    def test_jq_can_feed_revoke(self):
+        self.start()
+        grant(self.server, number := 2**60 + 1)
+        self.assertEqual(self.shell("quoratectl lease list -l -w json | "
+                                    "jq -r '.leases[].\"id-hex\"' | quoratectl lease revoke -"),
+                         revoked(number))
+
+    def test_the_line_for_cron_runs_once_a_day_and_prints_only_errors(self):
+        self.start()
+        line = self.example("lock", "--if-absent").replace("./job", "echo ran")
+        self.assertNotIn("%", line)
+        self.assertEqual([self.shell(f"date() {{ echo {day}; }}; {line}") for day in (1, 1, 2)],
+                         ["ran\n", "", "ran\n"])
+        self.assertIn("Error", self.shell(line, f"--endpoints=127.0.0.1:{free_port()}",
+                                          "--command-timeout=100ms"))
+
+    def test_the_long_list_gives_up_without_a_server(self):
+        self.ctl(f"--endpoints=127.0.0.1:{free_port()}", "--command-timeout=100ms", "lease",
+                 "list", "-l", status=2)
 
     def test_revoke_gives_up_without_a_server(self):
         self.ctl(f"--endpoints=127.0.0.1:{free_port()}", "--command-timeout=100ms", "lease",

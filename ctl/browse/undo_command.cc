@@ -226,30 +226,36 @@ class Undoing {
                     .add_unless_empty("note", note));
     } else if (options_.is_dry_run || is_listed) {
       progress_.clear();
-      words_ << action << ' ' << run_.style.key(key);
-      words_ << (note.empty() ? "" : fmt::format(" ({})", note)) << '\n';
+      plan_words() << action << ' ' << run_.style.key(key);
+      plan_words() << (note.empty() ? "" : fmt::format(" ({})", note)) << '\n';
     }
   }
 
   void print_sum() {
     const std::int64_t unlisted = writes() - kListedStepsMax;
     if (run_.style.is_json) {
-      words_ << '\n';
+      plan_words() << '\n';
     } else if (!options_.is_dry_run && unlisted > 0) {
-      words_ << "... and " << unlisted << " more; --dry-run lists all\n";
+      plan_words() << "... and " << unlisted << " more; --dry-run lists all\n";
     }
     if (writes() + skips_ == 0) {
-      words_ << "Nothing to restore from revision " << options_.revision << ".\n";
+      plan_words() << "Nothing to restore from revision " << options_.revision << ".\n";
     } else {
-      words_ << fmt::format(
+      plan_words() << fmt::format(
           "From revision {} back to {}{}: {} to create, {} to change, {} to delete.\n", newest_,
           backup_ != nullptr ? "the backup's " : "", options_.revision, totals_.created,
           totals_.changed, totals_.deleted);
     }
     if (skips_ > 0) {
-      words_ << counted(skips_, "key")
-             << " skipped. --ignore-gone-leases also restores keys whose lease is gone.\n";
+      plan_words() << counted(skips_, "key")
+                   << " skipped. --ignore-gone-leases also restores keys whose lease is gone.\n";
     }
+  }
+
+  // Whoever sees the question must see the plan, even if the output is redirected.
+  [[nodiscard]] std::ostream& plan_words() const {
+    const bool asks = !options_.is_dry_run && !options_.is_confirmed;
+    return asks && !is_terminal(STDOUT_FILENO) ? run_.context.err() : words_;
   }
 
   Status confirm_and_write() {

@@ -53,19 +53,30 @@ Update::Update(v3::Context& context, Store& store, Style style, Options options)
       decoder_{decoding_for(style), {}, context.err()},
       directory_{temp_directory(context.invocation().variable("TMPDIR"))} {}
 
-Status Update::add(const Entry& wanted) {
-  if (!options_.flags.prunes) stored_.skip_to(wanted.key);
+Result<const Entry*> Update::advance_to(const std::string& key) {
+  if (!options_.flags.prunes) stored_.skip_to(key);
   for (;; stored_.pop()) {
     const auto present = stored_.peek();
     if (!present) return present.error();
-    const int order = *present == nullptr ? 1 : (*present)->key.compare(wanted.key);
-    if (order >= 0) {
-      Status added = add_pair({order == 0 ? *present : nullptr, &wanted});
-      if (order == 0) stored_.pop();
-      return added;
-    }
-    if (Status pruned = prune(**present); !pruned) return pruned;
+    const int order = *present == nullptr ? 1 : (*present)->key.compare(key);
+    if (order >= 0) return order == 0 ? *present : nullptr;
+    if (const Status pruned = prune(**present); !pruned) return pruned.error();
   }
+}
+
+Status Update::add(const Entry& wanted) {
+  const auto present = advance_to(wanted.key);
+  if (!present) return present.error();
+  Status added = add_pair({*present, &wanted});
+  if (*present != nullptr) stored_.pop();
+  return added;
+}
+
+Status Update::skip(const std::string& key) {
+  const auto present = advance_to(key);
+  if (!present) return present.error();
+  if (*present != nullptr) stored_.pop();
+  return {};
 }
 
 Status Update::end_source() {
@@ -130,12 +141,12 @@ Status Update::check_deletions() const {
   if (totals_.deleted == 0 || unchanged_ + totals_.changed > 0) return refusal_;
   const std::string& prefix = options_.scope.prefix;
   return Error{Code::failed_precondition,
-               fmt::format("--prune would delete all present keys below {}{}: {}. To start afresh, "
-                           "first run `{}`",
+               fmt::format("--prune would delete all present keys below {}{}: {}. Check the {} and "
+                           "the prefix. Only if both are right, start afresh with `{}`, which also "
+                           "deletes the keys with a lease",
                            go_quoted(prefix), spared_ > 0 ? " that have no lease" : "",
-                           refusal_ ? "the source has none of them. Check the source and the prefix"
-                                    : refusal_.error().message,
-                           shell_command("del --prefix", {prefix}))};
+                           refusal_ ? "the source has none of them" : refusal_.error().message,
+                           options_.source, shell_command("del --prefix", {prefix}))};
 }
 
 std::string Update::plan_text() const {
@@ -156,7 +167,9 @@ Outcome<> Update::finish(const cli::Command& root, const std::string& remark, js
   if (options_.flags.is_diff) {
     printer_.end(sums.add("unchanged", unchanged_).add_unless_empty("revision", view_.revision));
     context_.out().flush();
-    if (!done) return Failure{kExitError, done.error().message};
+    if (!done) {
+      context_.err() << "Warning: this plan would be refused: " << done.error().message << ".\n";
+    }
     if (wants_notes(context_.err())) {
       context_.err() << "Compared "
                      << counted(unchanged_ + totals_.created + totals_.changed, "key") << remark
@@ -171,7 +184,7 @@ Outcome<> Update::finish(const cli::Command& root, const std::string& remark, js
   if (totals_.writes() > 0) done = confirm_and_write();
   print_result(done, remark, sums);
   if (undo_revision_ != 0 && wants_notes(context_.err())) {
-    context_.err() << "To restore it, run:\n  "
+    context_.err() << "To revert the prefix to it, which also reverts all later changes, run:\n  "
                    << undo_line(context_, root, undo_revision_, {"", {options_.scope.prefix}})
                    << '\n';
   }
@@ -180,9 +193,10 @@ Outcome<> Update::finish(const cli::Command& root, const std::string& remark, js
 
 Status Update::confirm_and_write() {
   const bool asks = !options_.is_dry_run && !options_.flags.is_confirmed;
-  // With JSON, the words for people go to standard error.
+  // Whoever sees the question must see the plan, even if the output is JSON or is redirected.
   if (asks || !style_.is_json) {
-    (style_.is_json ? context_.err() : context_.out()) << plan_text() << std::flush;
+    const bool joins_question = asks && (style_.is_json || !is_terminal(STDOUT_FILENO));
+    (joins_question ? context_.err() : context_.out()) << plan_text() << std::flush;
   }
   if (totals_.separates_objects()) v3::note_separate_revisions(options_.verb, context_.err());
   if (options_.is_dry_run) return {};

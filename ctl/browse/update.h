@@ -35,6 +35,7 @@ class Update {
     bool is_dry_run = false;
     const char* verb = "import";
     const char* done = "imported";
+    const char* source = "source";  // what messages call it
     // Is asked before each deletion of a prune. False keeps the key; an error refuses the plan.
     std::function<Result<bool>(const std::string& key)> may_delete{};
   };
@@ -47,6 +48,8 @@ class Update {
   // Takes the source's keys in ascending order, and reads the stored ones. That needs the
   // permission to read the whole scope. Call end_source() after the last key.
   Status add(const Entry& wanted);
+  // In place of add(): the stored key of this name stays as it is.
+  Status skip(const std::string& key);
   Status end_source();
   // For a caller that has read the stored key itself.
   Status add_pair(const Difference& pair);
@@ -57,6 +60,8 @@ class Update {
                    json::Object sums = json::Object{});
 
  private:
+  // Prunes the stored keys before `key`. Returns the stored `key`, or null.
+  Result<const Entry*> advance_to(const std::string& key);
   Status prune(const Entry& present);
   [[nodiscard]] Status check_deletions() const;
   [[nodiscard]] std::string plan_text() const;

@@ -362,6 +362,7 @@ Outcome<> update_copies(const browse::Run& run, const cli::Command& root,
     return Failure{kExitError, nothing_changed(error).message};
   };
   browse::Cursor sources{update.view(), browse::Scope{options.from, !options.is_prefix}};
+  std::int64_t skipped = 0;
   for (bool is_first = true;; sources.pop(), is_first = false) {
     const auto source = sources.peek();
     if (!source) return failure(source.error());
@@ -371,9 +372,13 @@ Outcome<> update_copies(const browse::Run& run, const cli::Command& root,
                                 go_quoted(options.from)});
     }
     if (*source == nullptr) break;
-    const Status added = update.add({.key = options.destination_of((*source)->key),
-                                     .lease = (*source)->lease,
-                                     .value = (*source)->value});
+    const browse::Entry copy{.key = options.destination_of((*source)->key),
+                             .lease = (*source)->lease,
+                             .value = (*source)->value};
+    // A lock or a registration belongs to a client of the source.
+    const bool skips = flags.prunes && copy.lease != 0;
+    if (skips) ++skipped;
+    const Status added = skips ? update.skip(copy.key) : update.add(copy);
     if (!added) return failure(added.error());
   }
   if (const Status ended = update.end_source(); !ended) return failure(ended.error());
@@ -385,7 +390,11 @@ Outcome<> update_copies(const browse::Run& run, const cli::Command& root,
     if (!flags.is_diff) return failure({Code::already_exists, text});
     run.context.err() << "Warning: " << text << ".\n";
   }
-  return update.finish(root);
+  json::Object sums;
+  sums.add_unless_empty("skipped", skipped);
+  return update.finish(root,
+                       skipped > 0 ? fmt::format("; {} more skipped for a lease", skipped) : "",
+                       std::move(sums));
 }
 
 class CopyCommand final : public browse::BrowseCommand {
@@ -441,23 +450,25 @@ class CopyCommand final : public browse::BrowseCommand {
 
 std::unique_ptr<Command> make_cp() {
   return std::make_unique<CopyCommand>(
-      About{.use = "cp [options] <key> <new key>",
-            .summary = "Copy a key or a prefix",
-            .description =
-                "Copies the keys as they are at one revision. A copy shares the lease of its "
-                "source. If a\ndestination exists with another value or lease, nothing is copied "
-                "without --overwrite. Keys that\ndo not fit one transaction are copied in steps, "
-                "and so are Kubernetes objects. The command can\nbe run again.\n\n"
-                "--prune and --diff work as in `import`: see its help for the rules. --prune needs "
-                "--prefix, and both\nprefixes must end with a slash.",
-            .examples =
-                "  quoratectl cp app/port app/port.old\n"
-                "  quoratectl cp --prefix staging/ prod/ --dry-run\n"
-                "  quoratectl cp --prefix staging/ prod/ --overwrite\n"
-                "  quoratectl cp --prefix staging/ prod/ --overwrite --prune --diff  # review\n"
-                "  quoratectl cp --prefix staging/ prod/ --overwrite --prune --yes",
-            .group = Group::key_value,
-            .arguments = {cli::Argument::key, cli::Argument::key}},
+      About{
+          .use = "cp [options] <key> <new key>",
+          .summary = "Copy a key or a prefix",
+          .description =
+              "Copies the keys as they are at one revision. A copy shares the lease of its "
+              "source. If a\ndestination exists with another value or lease, nothing is copied "
+              "without --overwrite. Keys that\ndo not fit one transaction are copied in steps, "
+              "and so are Kubernetes objects. The command can\nbe run again.\n\n"
+              "--prune and --diff work as in `import`: see its help for the rules. --prune needs "
+              "--prefix, and both\nprefixes must end with a slash. It deletes no key with a lease. "
+              "It copies none either, and\nleaves the destination's key of that name as it is.",
+          .examples =
+              "  quoratectl cp app/port app/port.old\n"
+              "  quoratectl cp --prefix staging/ prod/ --dry-run\n"
+              "  quoratectl cp --prefix staging/ prod/ --overwrite\n"
+              "  quoratectl cp --prefix staging/ prod/ --overwrite --prune --diff  # review\n"
+              "  quoratectl cp --prefix staging/ prod/ --overwrite --prune --yes",
+          .group = Group::key_value,
+          .arguments = {cli::Argument::key, cli::Argument::key}},
       CopyOptions{});
 }
 

@@ -10,12 +10,16 @@ namespace {
 // A map of a million values must not stay in memory.
 constexpr std::size_t kValueNamesMax = 10'000;
 
-Error no_map(std::uint64_t line) {
-  return bad_line(line, R"(--flatten needs a map such as {"db": {"port": 5432}}. For a list of )"
-                        "records, omit --flatten");
-}
-
 }  // namespace
+
+Error Flattener::no_map(std::uint64_t line) const {
+  const std::string text = R"(--flatten needs a map such as {"db": {"port": 5432}}. )";
+  return bad_line(
+      line,
+      text + (is_in_directory_
+                  ? "Put the data below a name, or change the file's extension to store it whole"
+                  : "For a list of records, omit --flatten"));
+}
 
 Status Flattener::begin_list(std::uint64_t line) {
   return levels_.empty() ? Status{no_map(line)} : open(line, 0);
@@ -68,7 +72,10 @@ std::string Flattener::take_name() {
 }
 
 Status Flattener::text(std::string text, std::uint64_t line) {
-  if (levels_.empty()) return no_map(line);
+  if (levels_.empty()) {
+    return text.starts_with("<<<<<<< ") ? bad_line(line, "resolve this merge conflict")
+                                        : no_map(line);
+  }
   given_bytes_ += text.size();
   if (awaits_name()) {
     name_ = std::move(text);

@@ -22,7 +22,9 @@ using ListSizes = std::map<std::string, std::uint64_t>;
 
 class Flattener final : public Events {
  public:
-  explicit Flattener(TakeEntry take) : take_{std::move(take)} {}
+  // The file of a directory gets other advice, because --flatten also applies to its neighbours.
+  explicit Flattener(TakeEntry take, bool is_in_directory = false)
+      : take_{std::move(take)}, is_in_directory_{is_in_directory} {}
 
   Status begin_list(std::uint64_t line) override;
   Status end_list() override;
@@ -39,6 +41,7 @@ class Flattener final : public Events {
   [[nodiscard]] const ListSizes& outer_lists() const { return outer_lists_; }
   // True if the text was one map. A sequence of maps would look complete without its last ones.
   [[nodiscard]] bool has_certain_end() const { return outer_maps_ == 1; }
+  [[nodiscard]] bool has_map() const { return outer_maps_ > 0; }
 
  private:
   struct Level {
@@ -48,6 +51,7 @@ class Flattener final : public Events {
     std::map<std::string, std::uint64_t> value_lines;   // by the names of its first other values
   };
 
+  [[nodiscard]] Error no_map(std::uint64_t line) const;
   Status open(std::uint64_t line, std::optional<std::uint64_t> first_index);
   Status close();
   [[nodiscard]] bool awaits_name() const { return !levels_.back().next_index && !name_; }
@@ -57,6 +61,7 @@ class Flattener final : public Events {
   Status take_value(std::optional<std::string> value, std::uint64_t line);
 
   const TakeEntry take_;
+  const bool is_in_directory_;
   std::vector<Level> levels_;
   std::string folder_;  // of the innermost level
   std::optional<std::string> name_;

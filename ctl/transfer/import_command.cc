@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <limits>
+#include <map>
 #include <ostream>
 #include <unistd.h>
 
@@ -60,6 +61,8 @@ class Importing {
   SourceFacts facts_;
   std::vector<std::string> stale_;  // the items that the source's lists no longer have
   bool repeats_prefix_ = false;     // each key of the source begins with the prefix already
+  // The new keys of whole files, by the folders that --flatten would make of them.
+  std::map<std::string, std::string> unflattened_;
 };
 
 Outcome<> Importing::read(InputFile& file) {
@@ -127,6 +130,7 @@ Outcome<> Importing::update(const cli::Command& root) {
       {.flags = options_.update,
        .scope = {prefix_},
        .is_dry_run = options_.is_dry_run,
+       .source = files_.is_directory ? "directory" : "source",
        .may_delete = [this](const std::string& key) { return may_delete(key); }}};
   const auto failure = [](const std::string& text) {
     return Failure{kExitError, text, kNothingWritten};
@@ -186,7 +190,16 @@ Status Importing::scan(browse::Update& changes) {
                           return entry.key.starts_with(twice) ? Status{} : Error{};
                         })
                         .has_value();
-  return spool_.for_each([&](Entry&& entry) { return changes.add(wanted_key(std::move(entry))); });
+  return spool_.for_each([&](Entry&& entry) {
+    const browse::Entry wanted = wanted_key(std::move(entry));
+    const std::int64_t created = changes.totals().created;
+    Status added = changes.add(wanted);
+    // web.yaml sorts before web/, so may_delete() knows of it in time.
+    if (files_.is_directory && !options_.source.flattens && changes.totals().created > created) {
+      unflattened_.emplace(flattened_folder(wanted.key), wanted.key);
+    }
+    return added;
+  });
 }
 
 Result<bool> Importing::may_delete(const std::string& key) const {
@@ -199,14 +212,31 @@ Result<bool> Importing::may_delete(const std::string& key) const {
                     "prefix from the source's keys",
                     quoted_name(prefix_), quoted_name(prefix_ + prefix_), quoted_name(key))};
   }
+  for (auto end = key.find('/', prefix_.size()); end != std::string::npos;
+       end = key.find('/', end + 1)) {
+    const auto file = unflattened_.find(key.substr(0, end + 1));
+    if (file == unflattened_.end()) continue;
+    return Error{Code::failed_precondition,
+                 fmt::format("{} would replace the keys below {}. Add --flatten to keep them. To "
+                             "store the file whole, first import it without --prune",
+                             quoted_name(file->second), quoted_name(file->first))};
+  }
+  for (const std::string& folder : files_.missing_submodules) {
+    if (!key.starts_with(prefix_ + folder)) continue;
+    return Error{Code::failed_precondition,
+                 fmt::format("the submodule {} is not checked out, so the keys below {} would be "
+                             "deleted. Run `git submodule update --init`",
+                             quoted_name(folder), quoted_name(prefix_ + folder))};
+  }
   // A failed `render >db.yaml` leaves an empty file.
   for (const auto& [folder, file] : facts_.empty_files) {
     if (!key.starts_with(folder)) continue;
     return Error{
         Code::failed_precondition,
-        fmt::format("{} is empty, so the keys below {} would be deleted. If you mean that, "
-                    "remove the file",
-                    file, quoted_name(folder))};
+        fmt::format(
+            "{} is empty or has no data, so the keys below {} would be deleted. If you mean that, "
+            "remove the file",
+            file, quoted_name(folder))};
   }
   return true;
 }
@@ -263,17 +293,19 @@ In a directory:
 
 --prune makes the prefix equal to the source: it also deletes the keys that the source lacks.
 - It shows its plan and asks, unless --yes is given. It prints the revision for `undo`.
-- It keeps keys with a lease. It skips a key that has changed since the plan, and exits with 1.
+- It deletes no key with a lease. It skips a key changed since the plan, and exits with 1.
 - Deletions come last. A plan of up to 128 keys and 1 MiB is atomic, unless a key is skipped or
   is a Kubernetes object.
 - It needs a prefix that ends with a slash, and the permission to read all of it. It changes
   nothing unless the user may write each key of the plan.
-- It refuses an empty source, an empty file whose keys it would delete, and a source that
-  changes while it is read. From a pipe, it takes only one JSON list or map, whose end is certain.
-- It refuses to delete all present keys of the prefix. To start afresh, use `del --prefix`.
+- It refuses an empty source, and one that changes while it is read. From a pipe, it takes only
+  one JSON list or map, whose end is certain.
+- It refuses to delete all present keys of the prefix, the keys of a git submodule that is not
+  checked out, or those of a file that is empty or has only comments. {} empties a file's folder.
+- Without --flatten, it refuses to create web.yaml and delete keys below web/.
 
 --diff prints what would change, as `diff` does, and writes nothing. It exits with 0 if nothing
-would change, and with 9 otherwise. It needs only read permission.
+would change, and with 9 otherwise, even if --prune would refuse. It needs only read permission.
 
 These are errors: duplicate or empty keys, unknown fields, null in a record, nested values without
 --flatten, mixed record formats, and values larger than the server's --max-request-bytes. Up to
@@ -368,6 +400,7 @@ Outcome<> Import::run(v3::Context& context, const std::vector<std::string>& args
   }
   options_.source.prunes = options_.update.prunes;
   options_.source.is_pipe = files->is_pipe();
+  options_.source.is_directory = files->is_directory;
   if (options_.update.is_set()) context.prompt_on_standard_error();
   auto config = context.client_config();
   if (!config) return config.error();

@@ -69,7 +69,7 @@ class FileCheck {
   TransferProgress progress_;
   ProgressLine pipe_progress_;
   const TakeEntry take_entry_ = [this](Entry&& entry) { return take(std::move(entry)); };
-  Flattener flattener_{take_entry_};
+  Flattener flattener_{take_entry_, options_.is_directory};
   DocumentCheck documents_;
   Problems problems_;
   SourceFacts facts_;
@@ -80,10 +80,12 @@ class FileCheck {
 
 Outcome<SourceFacts> FileCheck::run() {
   facts_.largest_file = file_.name();
-  if (source_.peek().empty()) facts_.empty_files.emplace(options_.prefix, file_.name());
   const std::string section = first_ini_section(source_.peek());
   Status done = read();
   if (done) done = settle();
+  if (spool_.count() == 0 && facts_.skipped == 0 && !flattener_.has_map()) {
+    facts_.empty_files.emplace(options_.prefix, file_.name());
+  }
   if (!section.empty()) {
     const std::string cause = quoted_name(section) +
                               " begins an INI section, and INI files are not supported. Remove the "
@@ -249,10 +251,8 @@ Outcome<> DirectoryCheck::read(std::size_t number) {
   const std::string& name = files_[number].name;
   if (number == 0) warn_of_joined_words(options_.prefix, name, facts_);
   if (options_.flattens) {
-    const std::string extension = std::filesystem::path{name}.extension().string();
-    if (const auto format = format_from_name(extension); format && format != Format::ndjson) {
-      return flatten(*file, number, name.substr(0, name.size() - extension.size()) + '/');
-    }
+    const std::string folder = flattened_folder(name);
+    if (!folder.empty()) return flatten(*file, number, folder);
   }
   auto value = read_value(*file, files_[number].bytes);
   const Status taken =
@@ -331,6 +331,13 @@ Outcome<> DirectoryCheck::check_duplicates() {
 Failure import_failure(const std::string& file, const Error& error, std::string after) {
   if (error.code != Code::invalid_argument) return {kExitError, error.message, std::move(after)};
   return {kExitBadInput, file + ", " + error.message, std::move(after)};
+}
+
+std::string flattened_folder(const std::string& name) {
+  const std::string extension = std::filesystem::path{name}.extension().string();
+  const auto format = format_from_name(extension);
+  if (!format || format == Format::ndjson) return "";
+  return name.substr(0, name.size() - extension.size()) + '/';
 }
 
 Outcome<SourceFacts> read_source_file(InputFile& file, const ImportOptions& options,

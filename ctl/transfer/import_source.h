@@ -32,6 +32,7 @@ struct ImportOptions {
   bool ignores_leases = false;
   bool prunes = false;  // then a source that may be incomplete is an error
   bool is_pipe = false;
+  bool is_directory = false;
 };
 
 // What the source has besides its entries.
@@ -42,9 +43,13 @@ struct SourceFacts {
   std::string largest_file;
   std::uint64_t skipped = 0;           // for a lease
   std::set<std::string> skipped_keys;  // only for a prune
-  // The flattened files of a directory that have only blanks, by the prefixes of their keys.
+  // The flattened files of a directory that have neither a key nor a map, by the prefixes of their
+  // keys.
   std::multimap<std::string, std::string> empty_files;
 };
+
+// The folder that --flatten makes of a directory's file: "db/" for db.yaml. Empty for other files.
+[[nodiscard]] std::string flattened_folder(const std::string& name);
 
 // These two put the entries into `spool`. They ask `store` only whether very large values fit, and
 // show their progress on `err`.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <fstream>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -28,6 +29,27 @@ SourceFile source_file(std::string name, const struct stat& facts) {
           facts.st_mtim.tv_sec % 1'000'000'000 * 1'000'000'000 + facts.st_mtim.tv_nsec};
 }
 
+// True if the nearest .gitmodules above the directory has a line `path = ...` that names it.
+bool is_submodule(const Path& directory) {
+  std::error_code error;
+  const Path real = std::filesystem::canonical(directory, error);
+  for (Path above = real; above.has_relative_path();) {
+    above = above.parent_path();
+    std::ifstream modules{above / ".gitmodules"};
+    if (!modules) continue;
+    const auto bare = [](std::string text) {
+      std::erase_if(text, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '"'; });
+      return text;
+    };
+    const std::string wanted = bare("path=" + real.lexically_relative(above).string());
+    for (std::string line; std::getline(modules, line);) {
+      if (bare(line) == wanted) return true;
+    }
+    break;
+  }
+  return false;
+}
+
 class DirectoryWalk {
  public:
   explicit DirectoryWalk(Path real_root) : root_{std::move(real_root)} {}
@@ -50,6 +72,9 @@ class DirectoryWalk {
       }
     }
     open_.pop_back();
+    if (!error && std::filesystem::is_empty(path, error) && is_submodule(path)) {
+      found_.missing_submodules.push_back(folder);
+    }
     return error ? unreadable_path(path, error.value()) : Status{};
   }
 

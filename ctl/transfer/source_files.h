@@ -23,6 +23,8 @@ struct SourceFiles {
   bool is_directory = false;
   std::vector<SourceFile> files;  // by their names. A pipe has none.
   std::uint64_t hidden = 0;       // the files and directories that were skipped
+  // The folders of git's submodules that are not checked out. Each ends with a slash.
+  std::vector<std::string> missing_submodules{};
 
   [[nodiscard]] bool is_pipe() const { return !is_directory && files.empty(); }
 };

@@ -111,6 +111,8 @@ class Directories(FilesCase):
             ("loop", lambda path: path.symlink_to("."), "leads back"),
             ("pipe", os.mkfifo, "neither a file nor a directory"),
             ("z.yaml", lambda path: path.write_text("a: [1"), "z.yaml, line"),
+            ("z.yaml", lambda path: path.write_text("- a"), "change the file's extension"),
+            ("z.yaml", lambda path: path.write_text("<<<<<<< HEAD\n=======\n"), "merge conflict"),
             ("z.json", lambda path: path.write_text(""), "no JSON value"),
             ("db.env", lambda path: path.write_text("port=1"), 'db.yaml both give .*"app/db/port"'),
             ("large", lambda path: path.write_bytes(bytes(1_600_000)), "--max-request-bytes"),
@@ -122,6 +124,7 @@ class Directories(FilesCase):
                 (self.root / name).unlink()
                 self.assertRegex(error, f"(?s)config/{name}.*Nothing was written")
                 self.assertRegex(error, expected)
+                self.assertNotIn("omit --flatten", error)
 
     def test_an_unreadable_file_or_directory_stops_everything(self):
         self.write({"s/k": "v"})
@@ -219,8 +222,8 @@ class Prunes(FilesCase):
         self.assertEqual((status, self.pairs()), (1, FLAT | theirs))
         self.assertEqual(re.findall(r"Skipped: (\S+) \(it has changed", screen),
                          ["app/db/hosts/1", "app/db/port", "app/a"])
-        subprocess.run(re.search(r"To restore it, run:\n(.*)", screen)[1] + " --yes", shell=True,
-                       check=True, capture_output=True)
+        subprocess.run(re.search(r"all later changes, run:\n(.*)", screen)[1] + " --yes",
+                       shell=True, check=True, capture_output=True)
         self.assertEqual(self.stored(), self.stored(before))
 
     def test_a_wrong_prefix_or_source_is_refused(self):
@@ -236,9 +239,42 @@ class Prunes(FilesCase):
         self.assertIn("empty source",
                       self.unchanged_by("import", other / "k.yaml", *prune, status=3))
         self.put("app/lock", "held", self.grant())
-        for more in ([], ["--diff"]):
-            self.assertRegex(self.unchanged_by("import", other, *prune, *more),
-                             "delete all present keys.*del --prefix app/")
+        for more, status, kind in (([], 1, "Error"), (["--diff"], 9, "Warning")):
+            self.assertRegex(self.unchanged_by("import", other, *prune, *more, status=status),
+                             kind + ".*delete all present keys.*Check the directory and the "
+                             "prefix.*del --prefix app/")
+        self.unchanged_by("import", other / "k.yaml", *prune, "--diff", status=3)
+
+    def test_a_forgotten_flatten_is_refused(self):
+        self.drift()
+        whole = ["import", self.root, "--prefix=app/"]
+        self.assertIn('"app/db.yaml" would replace the keys below "app/db/". Add --flatten',
+                      self.unchanged_by(*whole, "--prune", "-y"))
+        self.lines(*whole)
+        self.lines(*whole, "--prune", "-y")
+        self.assertEqual(self.pairs(), {"app/" + name: FILES[name] for name in FILES})
+
+    def test_only_the_empty_folder_of_a_submodule_is_refused(self):
+        self.drift()
+        self.put_all(["app/shared/k", "app/plain/k"])
+        for name in ("shared", "plain"):
+            (self.root / name).mkdir()
+        for folder, path in ((self.root.parent, "config/shared"), (self.root, '"shared"\r')):
+            (folder / ".gitmodules").write_text(f'[submodule "plain"]\n\tpath = {path}\n')
+            self.assertRegex(self.unchanged_by(*self.prune, "-y"),
+                             '"app/shared/".*git submodule update --init')
+        self.write({"shared/.git": "gitdir: elsewhere"})
+        self.lines(*self.prune, "-y")
+        self.assertEqual(self.pairs(), FLAT)
+
+    def test_the_plan_is_shown_although_the_output_is_redirected(self):
+        before = self.drift()
+        for words, step in ((self.prune, "delete app/z"),
+                            (["undo", "app/", f"--to-revision={before - 1}"], "app/db/hosts/1")):
+            command = ["sh", "-c", '"$@" >/dev/null', "sh", *self.command(*words)]
+            terminal = Terminal(command, self.environment)
+            terminal.await_text("[y/N]")
+            self.assertIn(step, terminal.finish("n\n")[1])
 
     def test_an_export_is_refused_even_after_it_was_imported_below_the_prefix(self):
         self.drift()
@@ -251,8 +287,13 @@ class Prunes(FilesCase):
 
     def test_an_empty_file_deletes_nothing(self):
         self.drift()
-        self.write({"db.yaml": "\n", "placeholder.env": ""})
-        self.assertIn("db.yaml is empty", self.unchanged_by(*self.prune, "-y"))
+        for text in ("\n", "# generated\n", "---\n", "null\n"):
+            self.write({"db.yaml": text, "placeholder.env": ""})
+            self.assertIn("db.yaml is empty", self.unchanged_by(*self.prune, "-y"))
+        self.put("app/placeholder/A")
+        self.write({"db.yaml": "{}", "placeholder.env": "# generated\n"})
+        self.assertIn("placeholder.env is empty", self.unchanged_by(*self.prune, "-y"))
+        self.delete("app/placeholder/A")
         self.write({"db.yaml": "{}"})
         self.lines(*self.prune, "-y")
         self.assertEqual(list(self.pairs()), ["app/motd"])
@@ -396,6 +437,18 @@ class Copies(FilesCase):
             folder + name: "v" for folder in ("staging/", "prod/")
             for name in ("same", "new", "changed")})
         self.assertEqual(self.lines(*copy, "--diff"), [])
+
+    def test_a_promotion_leaves_registrations_alone(self):
+        self.put_all(["staging/port", "prod/port", "prod/old", "prod/svc/fixed"])
+        for key in ("staging/svc/fixed", "staging/svc/new", "staging/svc/web", "prod/svc/web"):
+            self.put(key, key, self.grant())
+        expected = self.stored()
+        del expected[b"prod/old"]
+        copy = ["cp", "--prefix", "staging/", "prod/", "--overwrite", "--prune", "-y"]
+        self.assertIn("copied 1 key: 0 created, 0 changed, 1 unchanged, 1 deleted; "
+                      "3 more skipped for a lease", self.lines(*copy))
+        self.assertEqual(self.stored(), expected)
+        self.assertEqual(self.json(*copy, "--diff")["skipped"], 3)
 
     def test_diff_without_a_prune(self):
         self.put_all(["a/1", "a/3", "b/0", "b/1", "b/2"])

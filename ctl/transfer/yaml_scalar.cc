@@ -9,7 +9,7 @@
 
 #include "common/text/printable.h"
 #include "common/text/utf8.h"
-#include "ctl/transfer/byte_set.h"
+#include "ctl/transfer/read/byte_set.h"
 
 namespace quorate::ctl::transfer {
 namespace {

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "common/boltfile/meta.h"
-#include "ctl/transfer/byte_set.h"
+#include "ctl/transfer/read/byte_set.h"
 #include "ctl/transfer/read/entry.h"
 
 namespace quorate::ctl::transfer {

@@ -276,6 +276,46 @@ ACCEPTED: dict[tuple[str, str], str] = {
             "RepackTest.test_an_optional_repack_ends_before_the_clients_deadline",
         ],
     ),
+    **_cases(
+        "import does not guess UTF-16 without a byte-order mark",
+        ctl_export=["ExportTest.test_files_give_the_same_keys_however_they_were_saved"],
+        ctl_export_etcd=["ExportTest.test_files_give_the_same_keys_however_they_were_saved"],
+    ),
+    **_cases(
+        "no code serves only a release before 0.9",
+        own_cluster=[
+            "UsedDirectories.test_an_upgraded_server_goes_on_with_the_join_that_its_release_has_"
+            "ignored",
+        ],
+        plain_text=["PlainTextTest.test_the_file_snap_says_where_the_values_are"],
+    ),
+    **_cases(
+        "lease revoke takes several IDs",
+        ctl_compare_lease=_lines(88),
+    ),
+    **_cases(
+        "PUT /kv/ takes the parameter refresh",
+        openapi=["OpenApiTest.test_the_server_takes_the_described_methods_and_parameters"],
+    ),
+    **_cases(
+        "the console's Activity also searches the past",
+        ui_activity=["Activity.test_the_feed_says_where_a_compaction_or_a_flood_leaves_a_gap"],
+    ),
+    **_cases(
+        "a user without a password cannot get one, and the call says so",
+        conformance=["auth/Auth/UserChangePassword name='np', password='pw'"],
+    ),
+    **_cases(
+        "a request without a body may end its lines with LF",
+        conformance=["http_protocol/lines that end in LF"],
+    ),
+    **_cases(
+        "etcdutl's words about a snapshot's hash follow 'Error: ', as etcd's own test demands",
+        ctl_slips=[
+            "WrongSources.test_a_restore_adds_the_words_of_etcdutl_about_the_hash",
+            "WrongSources.test_all_commands_give_one_diagnosis",
+        ],
+    ),
     ("fields", "quoratectl status: .members[].history_limit null"):
         "a server without flags compacts by size, so the field names a limit",
     ("examples", "docs/migration.md line 99"): "migrate check notes the default compaction",

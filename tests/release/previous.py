@@ -15,6 +15,10 @@ REWORDED: dict[str, str] = {
     "{corrupted.name} has found corruption": "{corrupted.name} has detected corruption",
     'f"Alarm NOSPACE on {shown}"': '"Alarm NOSPACE on"',
     "(self.status, self.console)": "(self.status,)",
+    # A request without a body may end its lines with LF. A listed difference that is gone would
+    # fail the whole test, which no entry below can excuse.
+    'request ends",\n        when_quorate=REFUSED,\n    ),\n    Accepted(\n        "gateway':
+        'request ends",\n    ),\n    Accepted(\n        "gateway',
     # Only a rollback to 0.2 needed that trigger.
     "DROP TRIGGER void_on_compaction; ": "",
 }
@@ -303,11 +307,7 @@ ACCEPTED: dict[tuple[str, str], str] = {
     ),
     **_cases(
         "a user without a password cannot get one, and the call says so",
-        conformance=["auth/Auth/UserChangePassword name='np', password='pw'"],
-    ),
-    **_cases(
-        "a request without a body may end its lines with LF",
-        conformance=["http_protocol/lines that end in LF"],
+        conformance=["auth/Auth/UserChangePassword name=np, password=pw"],
     ),
     **_cases(
         "etcdutl's words about a snapshot's hash follow 'Error: ', as etcd's own test demands",

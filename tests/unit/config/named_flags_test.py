@@ -18,7 +18,7 @@ COMMAND = re.compile(
     r"(?:^|[`'(]|\\[nt]|: |  |\| )(quoratectl|etcdctl|etcdutl)((?: [^\s`'\\#|;,)]+)+)")
 # This program has flags of its own.
 OTHER_PROGRAMS = ("server/wal/dump",)
-OTHERS_FLAGS = {"data-binary", "wait"}  # of curl, and of an editor
+OTHERS_FLAGS = {"data-binary", "init", "wait"}  # of curl, of git, and of an editor
 
 
 def messages(*folders):

@@ -64,6 +64,8 @@ def parse_options() -> argparse.Namespace:
 def caption_of(survey: Survey, others_share: float) -> str:
     caption = (f"{survey.ours.version} vs. {survey.other.version}, with seed {survey.seed}, "
                f"measured on {datetime.date.today().isoformat()}.\n")
+    if "build/static" not in survey.ours.server:
+        caption += "The programs were not the static ones, which start faster.\n"
     if survey.other.name == "etcd":
         missed = sum(result.excess() > 1 for result in survey.results)
         caption += (f"Of {len(survey.results)} rows, {missed} cost more than etcd, or more than "

@@ -40,6 +40,7 @@ Status call_for_leases(Context& context, Client& client, rpc::Method<Request, Re
     const std::size_t repeated = open.size();
     while (next < requests.size() && open.size() < kLeasesPerRoundTrip) open.push_back(next++);
     std::vector<Request> group;
+    group.reserve(open.size());
     for (const std::size_t index : open) group.push_back(requests[index]);
     const auto results = call_together(client, method, std::span{std::as_const(group)}, timeout);
     const std::vector<std::size_t> sent = std::exchange(open, {});

@@ -178,6 +178,7 @@ Outcome<> Replacer::check_names(std::vector<SeenMember> members, bool has_old) {
   }
   if (has_old) return Failure{kExitError, first_run.error().message};
   std::vector<NamedMember> named;
+  named.reserve(members.size());
   for (const SeenMember& member : members) named.push_back({member.id, member.name});
   warn_of_rounded_member(context_, wish_.old_word, named);
   return Failure{kExitError,

@@ -43,8 +43,9 @@ def parse_options() -> argparse.Namespace:
         help="default: the one beside that etcd, or else Debian's")
     add("--baseline", metavar="PATH", type=program, help="compare with this quorate instead")
     add("--seed", type=int, default=1, metavar="N", help="of the inputs; default: %(default)s")
-    add("--only", metavar="WORDS", action="append", default=[],
-        help="the rows with these words in their name, interface or size; may be repeated")
+    add("--only", metavar="TEXT", action="append", default=[],
+        help='the rows whose title, such as "KV/Put (gateway, small)", contains this text; '
+        "may be repeated")
     add("--runs", type=int, default=3, metavar="N",
         help="timed runs of each row; 0 takes only the counts; default: %(default)s")
     add("--json", type=Path, metavar="FILE", help="for the results; default: a new file in --dir")
@@ -53,6 +54,8 @@ def parse_options() -> argparse.Namespace:
     options = parser.parse_args()
     if options.runs < 0:
         parser.error("--runs must be at least 0")
+    if options.json and not options.json.parent.is_dir():
+        parser.error(f"--json: there is no directory {options.json.parent}")
     if options.write and (options.baseline or options.only or not options.runs):
         parser.error("--write needs a full comparison with etcd: "
                      "leave out --baseline, --only and --runs 0")

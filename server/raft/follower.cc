@@ -6,6 +6,15 @@
 #include "server/raft/configuration.h"
 
 namespace quorate::raft {
+namespace {
+
+// A log of term 1 is restored or new. The guards of a start need the whole timeout for those: a
+// member with the data from before a restore would win an early election.
+bool may_have_had_leader(const Core& core) {
+  return core.log.last_term() > Term{1};
+}
+
+}  // namespace
 
 Follower::Follower(Core& core) : timeout_ticks_{core.draw_election_timeout()} {
   wait_anew(core);
@@ -38,8 +47,7 @@ bool Follower::tick(Core& core) {
 
 void Follower::on_peer_gone(Core& core, MemberId peer) {
   if (!core.config.has_failover) return;
-  // A log of term 1 is restored or new. The guards of a start need the whole timeout for those.
-  const bool may_follow_restart = peer == MemberId{} && core.log.last_term() > Term{1};
+  const bool may_follow_restart = peer == MemberId{} && may_have_had_leader(core);
   if (leader_ == MemberId{} && !may_follow_restart) return;
   if (peer == leader_ || failover_) lose_leader().on_peer_gone(core, peer);
 }
@@ -64,6 +72,7 @@ bool Follower::is_loyal(const Core& core, Cause cause) const {
 }
 
 void Follower::on_failover_request(Core& core, const Message& request) {
+  if (leader_ == MemberId{} && !may_have_had_leader(core)) return;
   if (failover_ && failover_->on_request(core, request)) respond_to_vote(core, leader_, request);
 }
 

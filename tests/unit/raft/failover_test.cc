@@ -283,3 +283,20 @@ TEST_CASE("members with only entries of term 1, as after a restore, wait for the
   tick_together(cluster, {n1, n2, n3}, static_cast<int>(Config{}.election_ticks) - 1);
   CHECK(cluster.leader() == MemberId{});
 }
+
+TEST_CASE("restored members give no early vote to one that has its data from before") {
+  const Cluster former = restarted({}, true);
+  Cluster::Options options;
+  options.conf.voters = {n1, n2};
+  options.config.has_failover = true;
+  Cluster cluster{options};
+  cluster.add(n3, former.disk(n3), ConfState{.voters = {n1, n2, n3}});
+  for (const MemberId id : {n1, n2}) {
+    cluster.tick(id, static_cast<int>(Config{}.election_ticks));
+  }
+  cluster.drop(Cluster::any());
+  cluster.step(n3, PeerGone{});
+  REQUIRE(cluster.network().size() == 2);
+  cluster.deliver(Cluster::any());
+  CHECK(cluster.network().empty());
+}

@@ -66,7 +66,8 @@ Tree parse_xml(const std::string& text) {
 
 Error no_listing(const std::string& body, const char* root) {
   if (body.find(root) != body.npos) return {Code::unavailable, "the bucket listing is truncated"};
-  return {Code::failed_precondition, "the response is not an S3 listing: check AWS_ENDPOINT_URL"};
+  return {Code::failed_precondition,
+          "the response is not an S3 listing: check AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL"};
 }
 
 // Keeps a name from the store fit for a log line.
@@ -109,10 +110,12 @@ std::string fault_of_place(const http::ResponseHead& head, std::string region, c
   if (const std::string named = word_of(head.find("x-amz-bucket-region")); !named.empty()) {
     region = named;
   }
-  if (region.empty()) return "the bucket is elsewhere: check AWS_REGION and AWS_ENDPOINT_URL";
+  if (region.empty())
+    return "the bucket is elsewhere: check AWS_REGION and " + asked.endpoint_variable;
   if (region != asked.region) return "the bucket is in another region: set AWS_REGION=" + region;
   return head.status / 100 == 3
-             ? "the region is right, but the bucket is at another endpoint: check AWS_ENDPOINT_URL"
+             ? "the region is right, but the bucket is at another endpoint: check " +
+                   asked.endpoint_variable
              : "the region is right, but the signature is malformed: check AWS_ACCESS_KEY_ID";
 }
 
@@ -136,7 +139,7 @@ Error meaning_of(int status, const std::string& code, const std::string& message
   if (((status == 400 || status == 404 || status == 405) && code.empty()) ||
       has(message, "API port")) {
     return {Code::failed_precondition,
-            "the endpoint does not respond like S3: check AWS_ENDPOINT_URL"};
+            "the endpoint does not respond like S3: check " + asked.endpoint_variable};
   }
   // Ceph and B2 report a full store with the status 403.
   if (status == 507 || (has(code, "Quota") && status != 429) || has(message, "storage cap")) {

@@ -61,6 +61,7 @@ struct Asked {
   bool has_session_token = false;
   bool has_encryption = false;  // at the server's side
   std::string region{};
+  std::string endpoint_variable = "AWS_ENDPOINT_URL";
 };
 
 // Nothing if the store has done what it was asked. An error ends with the store's own status, code

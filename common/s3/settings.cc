@@ -163,7 +163,7 @@ std::string aws_endpoint(const std::string& service, const Settings& settings) {
   return name + (is_dual_stack ? "dualstack." : "") + region + partition.domain;
 }
 
-Result<Url> parse_endpoint(std::string text) {
+Result<Url> parse_endpoint(std::string text, const std::string& variable) {
   if (text.find("://") == std::string::npos) text = "https://" + text;
   while (text.ends_with('/')) text.pop_back();
   const bool has_port =
@@ -172,7 +172,7 @@ Result<Url> parse_endpoint(std::string text) {
   auto url = Url::parse(text);
   if (url && !url->is_unix() && text.find('@') == std::string::npos) return url;
   return Error{Code::invalid_argument,
-               "AWS_ENDPOINT_URL must have the form https://host or http://host:port"};
+               variable + " must have the form https://host or http://host:port"};
 }
 
 Result<Addressing> parse_addressing(const std::string& text) {
@@ -310,10 +310,12 @@ Result<Settings> read_settings(const Variables& variables) {
   if (const Status chosen = choose_credentials(from, missing, settings); !chosen) {
     return chosen.error();
   }
-  const auto endpoint = endpoint_of(from, "AWS_ENDPOINT_URL_S3", "s3", settings.variant);
+  static constexpr const char* kOwnEndpoint = "AWS_ENDPOINT_URL_S3";
+  if (!variables(kOwnEndpoint).empty()) settings.endpoint_variable = kOwnEndpoint;
+  const auto endpoint = endpoint_of(from, kOwnEndpoint, "s3", settings.variant);
   if (!endpoint) return endpoint.error();
   if (!endpoint->empty()) {
-    const auto url = parse_endpoint(*endpoint);
+    const auto url = parse_endpoint(*endpoint, settings.endpoint_variable);
     if (!url) return url.error();
     settings.endpoint = *url;
   }

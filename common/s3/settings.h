@@ -43,7 +43,8 @@ struct Variant {
 struct Settings {
   Credentials credentials;
   std::string region;
-  std::optional<Url> endpoint{};  // nothing: AWS
+  std::optional<Url> endpoint{};                       // nothing: AWS
+  std::string endpoint_variable = "AWS_ENDPOINT_URL";  // the one that would change it
   Addressing addressing = Addressing::automatic;
   std::string ca_file{};           // empty: the system's CAs
   std::optional<Issuer> issuer{};  // if it is set, `credentials` is empty

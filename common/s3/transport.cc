@@ -99,7 +99,7 @@ Result<http::Response> Transport::attempt(const Request& request, Unsigned head,
   auto response = ask({"the object storage at " + address->host,
                        {address->server, address->host, {}, {}, {}},
                        settings->ca_file,
-                       settings->endpoint ? "AWS_ENDPOINT_URL" : "AWS_REGION and AWS_ENDPOINT_URL"},
+                       (settings->endpoint ? "" : "AWS_REGION and ") + settings->endpoint_variable},
                       sign(std::move(whole), *settings, SystemClock{}.wall()), request, taken);
   if (!response) return response;
   const Clock::Wall now = SystemClock{}.wall();
@@ -111,7 +111,8 @@ Result<http::Response> Transport::attempt(const Request& request, Unsigned head,
                              .has_temporary_credentials = issuer.has_value(),
                              .has_session_token = !keys.token.empty(),
                              .has_encryption = has_encryption,
-                             .region = settings->region},
+                             .region = settings->region,
+                             .endpoint_variable = settings->endpoint_variable},
                             now);
   if (!refusal && request.check) {
     if (const Status checked = request.check(*response); !checked) refusal = checked.error();
@@ -182,8 +183,8 @@ Result<http::Response> Transport::ask(const Target& target, http::Request head,
   if (response.error().connect_failure == ConnectFailure::without_tls) {
     return Error{Code::failed_precondition,
                  target.name +
-                     " does not speak TLS: for plain HTTP, begin its endpoint in AWS_ENDPOINT_URL "
-                     "or endpoint_url with http://"};
+                     " does not speak TLS: for plain HTTP, begin its endpoint with http://" +
+                     (target.setting.empty() ? "" : "; check " + target.setting)};
   }
   const ConnectFailure failure = response.error().connect_failure;
   const bool is_absent = failure == ConnectFailure::lookup || failure == ConnectFailure::refused;

@@ -101,6 +101,12 @@ class Links(BucketCase):
         self.assertIn("connection refused; check AWS_ENDPOINT_URL",
                       self.fails("snapshot", "ls", self.url, AWS_ENDPOINT_URL="http://127.0.0.1:1"))
 
+    def test_errors_name_the_variable_that_overrides_the_other(self):
+        for endpoint, words in (("http://127.0.0.1:1", "refused; check AWS_ENDPOINT_URL_S3"),
+                                ("ftp://127.0.0.1", "AWS_ENDPOINT_URL_S3 must have the form")):
+            self.assertIn(words,
+                          self.fails("snapshot", "ls", self.url, AWS_ENDPOINT_URL_S3=endpoint))
+
 
 def inside():
     own_names.use_own_names("")

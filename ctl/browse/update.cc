@@ -157,7 +157,9 @@ std::string Update::plan_text() const {
   }
   text += fmt::format("{} to create, {} to change, {} to delete.", totals_.created, totals_.changed,
                       totals_.deleted);
-  if (spared_ > 0) text += fmt::format(" Spared for a lease: {}.", counted(spared_, "key"));
+  if (spared_ > 0) {
+    text += fmt::format(" Spared for {}: {}.", options_.spared_for, counted(spared_, "key"));
+  }
   return text + '\n';
 }
 

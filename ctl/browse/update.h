@@ -38,6 +38,7 @@ class Update {
     const char* source = "source";  // what messages call it
     // Is asked before each deletion of a prune. False keeps the key; an error refuses the plan.
     std::function<Result<bool>(const std::string& key)> may_delete{};
+    const char* spared_for = "a lease";  // the reasons for keeping a key
   };
   // `context` and `store` must outlive the update.
   Update(v3::Context& context, Store& store, Style style, Options options);
@@ -87,7 +88,7 @@ class Update {
   std::string listed_deletions_;
   Status refusal_;  // the first error of `may_delete`
   std::int64_t unchanged_ = 0;
-  std::int64_t spared_ = 0;  // for their leases
+  std::int64_t spared_ = 0;
   std::int64_t done_ = 0;
   std::int64_t undo_revision_ = 0;  // 0 until something may have been written
 };

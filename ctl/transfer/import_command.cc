@@ -47,6 +47,7 @@ class Importing {
   [[nodiscard]] EntrySource entries() const;
   Result<bool> prefers_scan(browse::View& view);
   Status scan(browse::Update& changes);
+  [[nodiscard]] bool is_of_hidden_file(const std::string& key) const;
   [[nodiscard]] Result<bool> may_delete(const std::string& key) const;
   [[nodiscard]] std::string remark() const;
   void add_skipped(json::Object& out) const;
@@ -131,7 +132,8 @@ Outcome<> Importing::update(const cli::Command& root) {
        .scope = {prefix_},
        .is_dry_run = options_.is_dry_run,
        .source = files_.is_directory ? "directory" : "source",
-       .may_delete = [this](const std::string& key) { return may_delete(key); }}};
+       .may_delete = [this](const std::string& key) { return may_delete(key); },
+       .spared_for = files_.hidden.empty() ? "a lease" : "a lease or a hidden file"}};
   const auto failure = [](const std::string& text) {
     return Failure{kExitError, text, kNothingWritten};
   };
@@ -202,8 +204,18 @@ Status Importing::scan(browse::Update& changes) {
   });
 }
 
+// The directory does not lack such a key: the import has only not read it.
+bool Importing::is_of_hidden_file(const std::string& key) const {
+  if (files_.hidden.empty()) return false;
+  const std::string path = key.substr(prefix_.size()) + '/';
+  for (auto end = path.find('/'); end != std::string::npos; end = path.find('/', end + 1)) {
+    if (files_.hidden.contains(path.substr(0, end))) return true;
+  }
+  return false;
+}
+
 Result<bool> Importing::may_delete(const std::string& key) const {
-  if (facts_.skipped_keys.contains(key)) return false;
+  if (facts_.skipped_keys.contains(key) || is_of_hidden_file(key)) return false;
   if (repeats_prefix_ && !key.starts_with(prefix_ + prefix_)) {
     return Error{
         Code::failed_precondition,
@@ -244,15 +256,15 @@ Result<bool> Importing::may_delete(const std::string& key) const {
 std::string Importing::remark() const {
   std::string text;
   if (facts_.skipped > 0) text += fmt::format("; {} more skipped for a lease", facts_.skipped);
-  if (files_.hidden > 0) {
-    text += fmt::format("; {} hidden {} skipped", files_.hidden,
-                        files_.hidden == 1 ? "file or directory" : "files or directories");
+  if (!files_.hidden.empty()) {
+    text += fmt::format("; {} hidden {} skipped", files_.hidden.size(),
+                        files_.hidden.size() == 1 ? "file or directory" : "files or directories");
   }
   return text;
 }
 
 void Importing::add_skipped(json::Object& out) const {
-  out.add_unless_empty("skipped", facts_.skipped).add_unless_empty("hidden", files_.hidden);
+  out.add_unless_empty("skipped", facts_.skipped).add_unless_empty("hidden", files_.hidden.size());
 }
 
 void Importing::report(const BatchWriter& writer) const {
@@ -289,11 +301,13 @@ In a directory:
 - With --flatten, a YAML, JSON, .properties or .env file becomes a folder of its name without the
   extension: `port: 1` in db.yaml gives db/port. Two files that give one key are an error.
 - Names that begin with a dot, such as .git, are skipped, and the summary counts them.
-- A link must end inside the directory, as those of a mounted ConfigMap do.
+- A link must end inside the directory, as those of a mounted ConfigMap do, and not at a name
+  that is skipped.
 
 --prune makes the prefix equal to the source: it also deletes the keys that the source lacks.
 - It shows its plan and asks, unless --yes is given. It prints the revision for `undo`.
-- It deletes no key with a lease. It skips a key changed since the plan, and exits with 1.
+- It deletes no key with a lease, and none of a skipped name. It skips a key changed since the
+  plan, and exits with 1.
 - Deletions come last. A plan of up to 128 keys and 1 MiB is atomic, unless a key is skipped or
   is a Kubernetes object.
 - It needs a prefix that ends with a slash, and the permission to read all of it. It changes

@@ -66,7 +66,7 @@ class DirectoryWalk {
          each.increment(error)) {
       const std::string name = each->path().filename().string();
       if (name.starts_with('.')) {
-        ++found_.hidden;
+        found_.hidden.insert(folder + name);
       } else if (Status added = add(each->path(), folder + name); !added) {
         return added;
       }
@@ -97,16 +97,22 @@ class DirectoryWalk {
     return {};
   }
 
-  // A link in a pull request must not copy the secrets of the machine that imports it.
+  // A link in a pull request must not copy the secrets of the machine that imports it, such as the
+  // token in .git/config. The files of a mounted ConfigMap are links into a folder ..TIME.
   [[nodiscard]] Status check_link(const Path& path) const {
     std::error_code error;
     const Path target = std::filesystem::canonical(path, error);
     if (error)
       return unfit_path(path, "is a link that cannot be followed: " + go_errno(error.value()));
-    if (std::ranges::mismatch(root_, target).in1 == root_.end()) return {};
-    return unfit_path(path, fmt::format("is a link to {}, which is outside the directory; replace "
-                                        "the link with a copy",
-                                        target.string()));
+    const auto [rest_of_root, below] = std::ranges::mismatch(root_, target);
+    const bool is_inside = rest_of_root == root_.end();
+    const auto is_hidden = [](const Path& name) {
+      return name.native().starts_with('.') && !name.native().starts_with("..");
+    };
+    if (is_inside && std::none_of(below, target.end(), is_hidden)) return {};
+    return unfit_path(path,
+                      fmt::format("is a link to {}, which is {}; replace the link with a copy",
+                                  target.string(), is_inside ? "hidden" : "outside the directory"));
   }
 
   const Path root_;

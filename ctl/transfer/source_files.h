@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,8 +22,8 @@ struct SourceFile {
 
 struct SourceFiles {
   bool is_directory = false;
-  std::vector<SourceFile> files;  // by their names. A pipe has none.
-  std::uint64_t hidden = 0;       // the files and directories that were skipped
+  std::vector<SourceFile> files;   // by their names. A pipe has none.
+  std::set<std::string> hidden{};  // the paths of the files and directories that were skipped
   // The folders of git's submodules that are not checked out. Each ends with a slash.
   std::vector<std::string> missing_submodules{};
 
@@ -30,7 +31,8 @@ struct SourceFiles {
 };
 
 // The path "-" is standard input. Within a directory, names that begin with a dot are skipped. Any
-// other name must lead to a file or a directory inside it, and each directory must be readable.
+// other name must lead to a file or a directory inside it that is not hidden, and each directory
+// must be readable.
 Result<SourceFiles> find_source_files(const std::string& path);
 
 }  // namespace quorate::ctl::transfer

@@ -104,9 +104,13 @@ class Directories(FilesCase):
     def test_a_bad_file_stops_everything(self):
         self.drift()
         pathlib.Path(self.directory, "config2").write_text("secret")
+        self.write({".git/config": "token", "s/.env": "token"})
         for name, make, expected in (
             ("out", lambda path: path.symlink_to("../config2"), "outside the directory"),
             ("up", lambda path: path.symlink_to(".."), "outside the directory"),
+            ("git", lambda path: path.symlink_to(".git/config"), "which is hidden"),
+            ("git", lambda path: path.symlink_to(".git"), "which is hidden"),
+            ("env", lambda path: path.symlink_to("s/.env"), "which is hidden"),
             ("gone", lambda path: path.symlink_to("none"), "cannot be followed"),
             ("loop", lambda path: path.symlink_to("."), "leads back"),
             ("pipe", os.mkfifo, "neither a file nor a directory"),
@@ -162,6 +166,14 @@ class Prunes(FilesCase):
         self.assertEqual(self.revision(), before + 1)
         self.lines("undo", "app/", f"--to-revision={before}", "-y")
         self.assertEqual(self.stored(), self.stored(before))
+
+    def test_a_prune_spares_the_keys_of_the_hidden_files_that_it_skips(self):
+        self.write(FILES | {".env": "A=1", "s/.cache/x": "1"})
+        self.lines(*self.load)
+        kept = ["app/.env", "app/.env/A", "app/s/.cache/y"]
+        self.put_all([*kept, "app/.envy", "app/.gone", "app/s/.env"])
+        self.assertEqual(self.json(*self.prune, "--yes")["deleted"], 3)
+        self.assertEqual(self.pairs(), FLAT | dict.fromkeys(kept, "v"))
 
     def test_diff_prints_what_the_diff_command_prints_afterwards(self):
         for more in ([], ["--prune"]):

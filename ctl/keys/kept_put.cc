@@ -1,10 +1,5 @@
 #include "ctl/keys/kept_put.h"
 
-#include <cerrno>
-#include <filesystem>
-#include <sstream>
-#include <unistd.h>
-
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
@@ -23,18 +18,6 @@ Failure loss_of(const Registration& registration, const std::string& name) {
   return {v3::kExitLockLost, fmt::format("{} may be lost ({})", name, registration.failure_text())};
 }
 
-// A command that cannot start must not replace the key, and then delete it. Returns an errno, or 0.
-int program_error(const std::string& program, const std::string& search_path) {
-  if (program.find('/') != std::string::npos)
-    return ::access(program.c_str(), X_OK) == 0 ? 0 : errno;
-  if (search_path.empty()) return 0;  // the C library has a default
-  std::istringstream folders{search_path + ':'};
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    if (::access((std::filesystem::path{folder} / program).c_str(), X_OK) == 0) return 0;
-  }
-  return ENOENT;
-}
-
 // As under `lock --terminate`, the command gets our signals, and nothing of it outlives the key.
 Outcome<> run_registered(v3::Context& context, Registration& registration, const std::string& name,
                          const std::vector<std::string>& words) {
@@ -50,16 +33,18 @@ Outcome<> run_registered(v3::Context& context, Registration& registration, const
   if (command.stop_signal() != 0 && end.error.starts_with("signal: ")) {
     end_by(command.stop_signal());
   }
-  if (end.error.empty()) return {};
-  return Failure{end.status, end.error};
+  if (!end.error.empty()) return Failure{end.status, end.error};
+  return command.stop_signal() != 0 ? Outcome<>{} : command.check_background_work();
 }
 
 }  // namespace
 
 Outcome<> put_and_keep(v3::Context& context, const KeptPut& put, const Condition& condition,
                        FunctionRef<Outcome<>(const pb::PutResponse&)> show) {
+  // A command that cannot start must not replace the key, and then delete it.
   if (!put.command.empty()) {
-    if (const int error = program_error(put.command[0], context.invocation().variable("PATH"));
+    if (const int error =
+            foreseen_start_error(put.command[0], context.invocation().variable("PATH"));
         error != 0) {
       const ChildEnd end = not_started(put.command[0], error);
       return Failure{end.status, end.error};

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 #include <spawn.h>
+#include <sstream>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -57,6 +58,23 @@ std::string script_error(const std::string& path, int error) {
   return " (a script begins with a line like #!/bin/sh)";
 }
 
+int access_error(const std::string& path) {
+  if (::access(path.c_str(), X_OK) != 0) return errno;
+  std::error_code unknown;
+  return std::filesystem::is_regular_file(path, unknown) ? 0 : EACCES;
+}
+
+// Only blanks and tabs end the name of a script's interpreter, so a carriage return belongs to it.
+int file_start_error(const std::string& path) {
+  if (const int error = access_error(path); error != 0) return error;
+  const std::string line = first_line(path);
+  if (has_byte_order_mark(line)) return ENOEXEC;
+  if (!line.starts_with("#!")) return 0;
+  const auto begin = line.find_first_not_of(" \t", 2);
+  if (begin == std::string::npos) return ENOEXEC;
+  return access_error(line.substr(begin, line.find_first_of(" \t", begin) - begin));
+}
+
 // Go prints the C library's names of signals in lower case: "killed", "terminated".
 std::string signal_text(int number) {
   const char* const name = ::sigdescr_np(number);
@@ -74,6 +92,16 @@ ChildEnd not_started(const std::string& program, int error) {
   }
   const std::string reason = error == ENOENT ? kNotInPath : go_errno(error);
   return {1, fmt::format("exec: {}: {}", go_quoted(program), reason)};
+}
+
+int foreseen_start_error(const std::string& program, const std::string& search_path) {
+  if (program.find('/') != std::string::npos) return file_start_error(program);
+  if (search_path.empty()) return 0;  // the C library has a default
+  std::istringstream folders{search_path + ':'};
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    if (file_start_error(std::filesystem::path{folder} / program) == 0) return 0;
+  }
+  return ENOENT;
 }
 
 ChildEnd end_of(int wait_status) {

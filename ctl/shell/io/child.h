@@ -24,6 +24,8 @@ struct ChildEnd {
 
 [[nodiscard]] ChildEnd end_of(int wait_status);
 [[nodiscard]] ChildEnd not_started(const std::string& program, int error);
+// The errno with which a start of the program must fail. 0 promises nothing.
+[[nodiscard]] int foreseen_start_error(const std::string& program, const std::string& search_path);
 
 // Starts words[0], looked up in PATH, with our outputs. `variables` are its environment. Sets
 // `process`, or returns an errno. A new session has no controlling terminal. The program blocks the

@@ -192,6 +192,14 @@ Outcome<> LockedCommand::release(const ChildEnd& end) {
   return {};
 }
 
+Outcome<> LockedCommand::check_background_work() const {
+  if (!has_terminated_leftovers_) return {};
+  return Failure{kStatusOfSignal, "the command's background work did not finish",
+                 "A script must wait for or kill every process that it starts. Killing a "
+                 "subshell, such as a watchdog, leaves its children running: kill them too, or "
+                 "use timeout(1).\n"};
+}
+
 Outcome<> LockedCommand::finish(const ChildEnd& end) {
   if (auto released = release(end); !released) return released;
   if (!end.error.empty()) return Failure{end.status, end.error};
@@ -200,12 +208,7 @@ Outcome<> LockedCommand::finish(const ChildEnd& end) {
                                   ::sigabbrev_np(stop_signal_));
     end_by(stop_signal_);
   }
-  if (has_terminated_leftovers_) {
-    return Failure{kStatusOfSignal, "the command's background work did not finish",
-                   "A script must wait for or kill every process that it starts. Killing a "
-                   "subshell, such as a watchdog, leaves its children running: kill them too, or "
-                   "use timeout(1).\n"};
-  }
+  if (auto finished = check_background_work(); !finished) return finished;
   if (release_failure_) return *release_failure_;
   return {};
 }

@@ -34,6 +34,8 @@ class LockedCommand {
   // Releases the lock. Fails with kExitLockLost unless it was held all the time.
   Outcome<> release(const ChildEnd& end);
   [[nodiscard]] int stop_signal() const { return stop_signal_; }
+  // Fails if the command has left processes that had to be terminated.
+  [[nodiscard]] Outcome<> check_background_work() const;
   // Calls release(), and returns the result of `lock`. If the command has exited with 0 after
   // a stop signal from us, this process ends by that signal, as flock does.
   Outcome<> finish(const ChildEnd& end);

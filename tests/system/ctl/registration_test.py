@@ -250,11 +250,26 @@ class OfQuorate(OfBothServers, RegistrationCase):
         self.start()
         self.ctl(*self.at, "put", KEY, "old")
         before = self.stored()
+        for name, text in (("crlf", b"#!/bin/sh\r\n"), ("marked", b"\xef\xbb\xbf#!/bin/sh\n"),
+                           ("foreign", b"#! /no/python -u\n")):
+            with open(self.path(name), "wb") as script:
+                script.write(text)
+            os.chmod(self.path(name), 0o755)
         for program, words in (("./nope", "no such file"), ("nope", "not found"),
-                               ("/dev/null", "permission denied")):
+                               ("/dev/null", "permission denied"), ("/", "permission denied"),
+                               (self.path("crlf"), "Unix line endings"),
+                               (self.path("marked"), "byte-order mark"),
+                               (self.path("foreign"), "no such file")):
             self.ctl(*self.at, "put", KEY, "v", LONG, "--keep-alive", "--", program, status=1)
             self.assertIn(words, self.stderr)
             self.assertEqual(self.stored(), before)
+
+    def test_a_command_whose_background_work_is_terminated_fails(self):
+        self.start()
+        self.ctl(*self.at, "put", KEY, "v", LONG, "--keep-alive", "--", "sh", "-c",
+                 "sleep 1000 & exit 0", status=255)
+        self.assertIn("background work did not finish", self.stderr)
+        self.check_nothing_is_left()
 
     def test_surplus_words_name_what_a_command_needs(self):
         self.start()

@@ -123,6 +123,13 @@ class BackupScriptTest(unittest.TestCase):
         (self.home / "password").write_text("wrong")
         self.check_backup_changes_nothing("authentication failed")
 
+    def test_a_choice_among_endpoints_prints_nothing(self):
+        self.start()
+        self.save_context(f"--endpoints={self.server.url}/")
+        done = self.execute(self.bin / "quorate-backup", "prod", "backups")
+        self.assertEqual(self.succeeds(done), "")
+        self.assertEqual(len(self.files()), 1)
+
     def test_retention_keeps_the_newest_snapshots_and_other_files(self):
         self.start()
         old = self.add_snapshots()

@@ -88,6 +88,9 @@ Result<std::vector<std::string>> cut_into_words(std::string_view line, Splitting
       return Error{Code::invalid_argument,
                    "a comment needs a line of its own; write a word that begins with # in quotes"};
     }
+    // The rest of `put KEY VALUE # ...` is a comment, whose quotes mean nothing.
+    const bool is_comment = first == '#' && bare_size(line) == 1 && words.size() > 2;
+    if (is_comment && splitting == Splitting::strict_about_quotes) break;
     std::size_t size = 1;
     if (first == '"' && (size = double_quoted_size(line)) != std::string_view::npos) {
       std::size_t used = 0;

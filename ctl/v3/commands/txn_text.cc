@@ -248,6 +248,12 @@ bool has_third_argument(const std::vector<std::string>& args) {
   return args.size() > 2 && args[2] != "#";
 }
 
+// In `del k #old`, the comment would be the end of an empty range, and nothing would be deleted.
+Outcome<> check_range_end(const std::vector<std::string>& args) {
+  if (args.size() < 2 || !args[1].starts_with('#') || args[1] > args[0]) return {};
+  return bad_input("a comment cannot follow a single key; remove " + shown_part(args[1]));
+}
+
 Outcome<pb::RequestOp> put_operation(const Line& line) {
   PutFlags put;
   // The rest of a piped input holds the next lines of the transaction, not a value.
@@ -275,6 +281,7 @@ Outcome<pb::RequestOp> get_operation(const Line& line) {
   get.declare(flags);
   const auto args = read_flags(flags, "get [options] <key> [range_end]", line);
   if (!args) return args.error();
+  if (auto checked = check_range_end(*args); !checked) return checked.error();
   if (has_third_argument(*args)) {
     return bad_input("get takes one key or two; give each request its own line");
   }
@@ -291,6 +298,7 @@ Outcome<pb::RequestOp> del_operation(const Line& line) {
   del.declare(flags);
   const auto args = read_flags(flags, "del [options] <key> [range_end]", line);
   if (!args) return args.error();
+  if (auto checked = check_range_end(*args); !checked) return checked.error();
   if (line.source == TxnSource::file && args->size() == 2 && !del.range) {
     return bad_input(
         "del has two keys; write a key with spaces in quotes, or add --range to delete a range");

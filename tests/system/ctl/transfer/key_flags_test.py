@@ -128,6 +128,8 @@ class DelAndTxnTest(StoreCase):
                             ('\ndel "a b', "a quote is not closed"),
                             ("\nput k two words --prev-kv", "a key and one value"),
                             ("\nput k bug #5", "a key and one value.*a comment's #"),
+                            ("\nget k #note", "a comment cannot follow a single key"),
+                            ("\nput a 1\ndel k #old", "a comment cannot follow a single key"),
                             ('mod("a") > "0"\n\nput a 1\n\n\nput b 2', "follows the third"),
                             ('mod("a") > "0"\n\n\nput a 1\n\n\ndel b', "follows the third"),
                             ("\n\n\nput a 1", "follows the third"),
@@ -137,8 +139,8 @@ class DelAndTxnTest(StoreCase):
                             ('mod("k")>"0"', "a space on each side")):
             self.assertRegex(self.refused(3, "txn", stdin=text.encode() + b"\n\n\n"), cause)
         self.assertEqual(self.pairs(), {})
-        self.ctl("txn", stdin=b'mod("a") = "0" #new\n\nput a #fff\nput b c # why\n'
-                              b'put d "e f" --lease 0\nput it\'s {"a":1}\nget a z\n\n\n')
+        self.ctl("txn", stdin=b'mod("a") = "0" #new\n\nput a #fff\nput b c # "x", "y"\n'
+                              b'put d "e f" --lease 0\nput it\'s {"a":1}\nget a z\nget #a #b\n\n\n')
         self.assertEqual(self.pairs(),
                          {b"a": b"#fff", b"b": b"c", b"d": b"e f", b"it's": b'{"a":1}'})
 

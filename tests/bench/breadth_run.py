@@ -8,6 +8,7 @@ import argparse
 import dataclasses
 import datetime
 import json
+import os
 import signal
 import sys
 import tempfile
@@ -18,9 +19,10 @@ import figures_pages
 import machine
 from breadth.costs import FLOOR_FACTOR, table_of, worst_first
 from breadth.survey import Survey
-from compare import contenders_of
+from compare import contenders_of, etcd_of
 from path_options import add_paths, program
 from results import QUIET_SHARE
+from servers import Contender
 from support.clients import messages
 
 PUBLISHED_ROWS = 10
@@ -64,9 +66,16 @@ def parse_options() -> argparse.Namespace:
     return options
 
 
+def debians_etcd() -> Contender | None:
+    server = Path(os.environ.get("QUORATE_PEERS", "/")) / "usr/bin/etcd"
+    return etcd_of(argparse.Namespace(etcd=str(server), etcdctl=None)) if server.exists() else None
+
+
 def caption_of(survey: Survey, others_share: float) -> str:
     caption = (f"{survey.ours.version} vs. {survey.other.version}, with seed {survey.seed}, "
                f"measured on {datetime.date.today().isoformat()}.\n")
+    if survey.other_with_v2:
+        caption += f"The v2 rows compare with {survey.other_with_v2.version}.\n"
     if "build/static" not in survey.ours.server:
         caption += "The programs were not the static ones, which start faster.\n"
     if survey.other.name == "etcd":
@@ -87,7 +96,8 @@ def main() -> None:
     others = machine.OthersShare()
     with tempfile.TemporaryDirectory(prefix="data-", dir=options.dir.resolve()) as directory:
         messages.generate(f"{directory}/generated")
-        survey = Survey(ours, other, Path(directory), options.seed, options.runs, options.only)
+        survey = Survey(ours, other, Path(directory), options.seed, options.runs, options.only,
+                        other_with_v2=None if other.has_v2 else debians_etcd())
         survey.run()
     if not (survey.results or survey.failures or survey.new_rows):
         sys.exit(f"no row has {' or '.join(options.only)} in its name; leave out --only to see all")

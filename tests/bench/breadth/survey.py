@@ -28,6 +28,13 @@ LEFT_OUT = {
 ERRORS = (Failure, OSError, subprocess.SubprocessError)
 
 
+def has_row(contender: Contender | None, row: Row) -> bool:
+    if contender is None or contender.name != "etcd":
+        return contender is not None
+    version = tuple(map(int, re.findall(r"\d+", contender.version)))
+    return row.floor is None or (row.etcd_since is not None and version >= row.etcd_since)
+
+
 @dataclass
 class Survey:
     ours: Contender
@@ -36,6 +43,7 @@ class Survey:
     seed: int
     runs: int  # 0: only the counts
     only: Sequence[str] = ()
+    other_with_v2: Contender | None = None  # an older etcd, for the v2 rows that `other` lacks
     results: list[Result] = field(default_factory=list)
     failures: dict[str, str] = field(default_factory=dict)
     new_rows: list[str] = field(default_factory=list)  # the other build cannot run them
@@ -52,13 +60,9 @@ class Survey:
                           file=sys.stderr, flush=True)
                     self._run_section(section, size, rows)
 
-    def _other_has(self, section: Section, row: Row) -> bool:
-        if self.other is None or self.other.name != "etcd":
-            return self.other is not None
-        if section.needs_v2 and not self.other.has_v2:
-            return False
-        version = tuple(map(int, re.findall(r"\d+", self.other.version)))
-        return row.floor is None or (row.etcd_since is not None and version >= row.etcd_since)
+    def _other_for(self, section: Section) -> Contender | None:
+        lacks_v2 = section.needs_v2 and self.other is not None and not self.other.has_v2
+        return self.other_with_v2 if lacks_v2 else self.other
 
     def _run_section(self, section: Section, size: Size, rows: list[tuple[Row, str]]) -> None:
         with contextlib.ExitStack() as stack:
@@ -67,11 +71,11 @@ class Survey:
                     section, contender, Inputs(size, self.seed), self.directory / name, self.runs))
 
             ours = start(self.ours, "ours")
-            is_compared = any(self._other_has(section, row) for row, _ in rows)
-            other = start(self.other, "other") if is_compared else None
+            contender = self._other_for(section)
+            is_compared = any(has_row(contender, row) for row, _ in rows)
+            other = start(contender, "other") if is_compared else None
             for row, interface in rows:
-                self._run_row(row, interface, ours,
-                              other if self._other_has(section, row) else None)
+                self._run_row(row, interface, ours, other if has_row(contender, row) else None)
             self.used |= ours.bench.used
 
     def _run_row(self, row: Row, interface: str, ours: Meter, other: Meter | None) -> None:

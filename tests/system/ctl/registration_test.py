@@ -299,4 +299,5 @@ class OfEtcd(OfBothServers, RegistrationCase):
 
 
 if __name__ == "__main__":
+    signal.signal(signal.SIGHUP, signal.SIG_DFL)  # under nohup, quoratectl would ignore it too
     main(side_by_side=True)

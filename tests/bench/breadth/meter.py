@@ -66,6 +66,9 @@ class Meter:
             next(work, None)
         finally:
             self.bench.clients = self.bench.direct
+        if len(self.bench.cluster.members) > 1:  # the others can respond before this one has synced
+            self.bench.revision()
+            self._settle(writes=False)
         return self._relay.byte_count() / 1e3, self._syncs() - syncs, self._relay.round_trips
 
     def _sample(self, row: Row, way: Way, repeats: int) -> tuple[float, float]:

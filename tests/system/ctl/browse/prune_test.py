@@ -167,7 +167,7 @@ class Prunes(FilesCase):
         self.lines("undo", "app/", f"--to-revision={before}", "-y")
         self.assertEqual(self.stored(), self.stored(before))
 
-    def test_a_prune_spares_the_keys_of_the_hidden_files_that_it_skips(self):
+    def test_a_prune_keeps_the_keys_of_the_hidden_files_that_it_skips(self):
         self.write(FILES | {".env": "A=1", "s/.cache/x": "1"})
         self.lines(*self.load)
         kept = ["app/.env", "app/.env/A", "app/s/.cache/y"]

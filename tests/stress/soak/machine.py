@@ -43,6 +43,7 @@ class Life:
     process: subprocess.Popen[bytes]
     log_offset: int
     has_data: bool  # at its start
+    program: str
     is_told_to_end: bool = False
     ended: float | None = None
     begun: float = field(default_factory=time.monotonic)
@@ -80,6 +81,10 @@ class Machine(cluster_network.Machine):
         self._holds = 0
         self._lock = threading.RLock()
         self.take_address(self.number)
+
+    def use(self, program: str) -> None:
+        with self._lock:  # a life must name the program that it was started with
+            super().use(program)
 
     def command(self) -> list[str]:
         own = self.etcd_command or [
@@ -135,9 +140,9 @@ class Machine(cluster_network.Machine):
             rest = now - life.ended if life and life.ended else math.inf
             if self.is_in_service and not self._holds and rest >= RESTART_SECONDS:
                 offset = os.path.getsize(self.log_file) if life else 0
-                has_data = os.path.exists(self.backend)
+                has_data, program = os.path.exists(self.backend), self.program
                 self.spawn(start_new_session=True)  # Linux shares the CPUs among sessions
-                self.life = Life(self.process, offset, has_data)
+                self.life = Life(self.process, offset, has_data, program)
 
     def _judge_exit(self, life: Life) -> None:
         with open(self.log_file, "rb") as file:

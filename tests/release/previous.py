@@ -306,6 +306,10 @@ ACCEPTED: dict[tuple[str, str], str] = {
         ui_activity=["Activity.test_the_feed_says_where_a_compaction_or_a_flood_leaves_a_gap"],
     ),
     **_cases(
+        "the test compares the console's files with the previous release's sources",
+        ui_serving=["Serving.test_every_file_is_served_as_it_is_under_a_strict_policy"],
+    ),
+    **_cases(
         "a user without a password cannot get one, and the call says so",
         conformance=["auth/Auth/UserChangePassword name=np, password=pw"],
     ),

@@ -108,7 +108,8 @@ class Load:
 QUIET = Load("quiet cluster", nodes=200, updates_per_second=2, compact_seconds=0, seconds=40)
 STEADY = Load("steady load", nodes=5000, updates_per_second=FIXED_RATE, compact_seconds=10,
               seconds=20)
-# On two cores, the steady load can saturate etcd. Its latency would then measure only its queue.
+# On two cores, the steady load can saturate etcd. Its latency would then measure only its queue,
+# and a restarted member of etcd may receive one snapshot after another without catching up.
 HALF_STEADY = Load("half the steady load", nodes=STEADY.nodes // 2,
                    updates_per_second=FIXED_RATE // 2, compact_seconds=10, seconds=20)
 CADENCE = Load("five-minute cycle", nodes=800, updates_per_second=50, compact_seconds=300,
@@ -145,8 +146,9 @@ def restart_in_turn(bench: Bench) -> tuple[float, float]:
 
 
 def measure_rolling_restart(bench: Bench) -> Iterator[Sample]:
-    command = bench.load_command("update-pods", *ROLLING_PODS.flags(bench), *STEADY.flags(bench),
-                                 f"--seconds={TIMEOUT}", "--expect-restarts")
+    command = bench.load_command("update-pods", *ROLLING_PODS.flags(bench),
+                                 *HALF_STEADY.flags(bench), f"--seconds={TIMEOUT}",
+                                 "--expect-restarts")
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as load:
         try:
             if not load.stdout.readline():

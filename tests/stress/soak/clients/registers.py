@@ -35,6 +35,8 @@ class RegisterClient(Client):
             self._write(connection, key)
         elif choice < 0.35 and self.has_transactions:
             self._write(connection, key, deleted=other)
+        elif choice > 0.9 and self.has_transactions:
+            self._compare(connection, key, 0)  # a read would fail first at a member that is cut off
         else:
             floor = self.checks.history.floor
             revision, found = self.get(connection, key)

@@ -7,9 +7,11 @@
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "common/text/go_text.h"
 #include "common/text/shell_word.h"
 #include "ctl/browse/text/shown.h"
 #include "ctl/shell/io/hint.h"
+#include "ctl/v3/client/key_range.h"
 
 namespace quorate::ctl::keys {
 namespace {
@@ -31,22 +33,29 @@ Matches::Matches(v3::Context& context, browse::Source& source, const std::string
   walk_.observe([this] { progress_.count_key(); });
 }
 
-Result<std::optional<browse::Entry>> Matches::next() {
-  auto entry = walk_to_key();
-  if (entry || entry.error().code != Code::permission_denied) return entry;
+// The walk omits the keys that the user may not read, and any of them could match the pattern.
+Status Matches::check_all_readable() {
+  const bool is_one_key = !has_wildcard(text_) && !text_.ends_with('/');
+  pb::RangeRequest probe;
+  probe.set_key(browse::first_key(pattern_.prefix()));
+  if (!is_one_key) probe.set_range_end(v3::prefix_end(pattern_.prefix()));
+  probe.set_count_only(true);
+  const auto response = view_.source.range(probe);
+  if (response) return {};
+  if (is_one_key || response.error().code != Code::permission_denied) return response.error();
   return Error{Code::permission_denied,
-               entry.error().message + ". Begin the pattern with a prefix that you may read"};
+               fmt::format("{}. To find every match, all keys that begin with {} must be read. "
+                           "Begin the pattern with a prefix that you may read",
+                           response.error().message, go_quoted(pattern_.prefix()))};
 }
 
-Result<std::optional<browse::Entry>> Matches::walk_to_key() {
+Result<std::optional<browse::Entry>> Matches::next() {
+  if (!std::exchange(has_begun_, true)) {
+    if (const Status readable = check_all_readable(); !readable) return readable.error();
+  }
   auto entry = walk_.next();
   for (; entry && *entry && (*entry)->is_folder; entry = walk_.next()) ++folders_;
-  if (!entry) return entry;
-  has_keys_ = has_keys_ || entry->has_value();
-  if (has_keys_) return entry;
-  // The walk omits the keys that the user may not read. A denial must not pass for a missing key.
-  const auto readable = view_.source.readable_revision(0, pattern_.prefix());
-  if (!readable) return readable.error();
+  has_keys_ = has_keys_ || (entry && entry->has_value());
   return entry;
 }
 
@@ -137,7 +146,6 @@ void Matches::report_omissions() {
         browse::Style{}.key(key));
     return;
   }
-  view_.source.warn_of_hidden_keys(pattern_.prefix(), context_.err());
   if (folders_ == 0 || !wants_hints(context_.err())) return;
   context_.err() << fmt::format("The pattern also matches {}. For the keys in there, use {}\n",
                                 browse::counted(folders_, "folder"),

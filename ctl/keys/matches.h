@@ -22,7 +22,7 @@ class Matches {
   Matches(v3::Context& context, browse::Source& source, const std::string& pattern,
           std::int64_t revision, browse::Content content = browse::Content::names);
 
-  // These two return nothing at the end.
+  // These two return nothing at the end. They fail unless the user may read the pattern's prefix.
   Result<std::optional<browse::Entry>> next();
   // Reads at most `keys_max` further keys, each as `request` asks. Its filters may omit them all.
   Result<std::optional<pb::RangeResponse>> next_page(
@@ -41,7 +41,7 @@ class Matches {
   [[nodiscard]] ProgressLine& progress() { return line_; }
 
  private:
-  Result<std::optional<browse::Entry>> walk_to_key();
+  Status check_all_readable();
   Result<pb::TxnResponse> read_waiting(pb::RangeRequest& request, std::size_t count);
 
   v3::Context& context_;
@@ -52,6 +52,7 @@ class Matches {
   browse::Walk walk_;
   ProgressLine line_;
   ReadProgress progress_;
+  bool has_begun_ = false;
   bool has_keys_ = false;
   std::int64_t folders_ = 0;
   std::deque<std::string> waiting_;  // the matches that next_page() has not read yet

@@ -152,11 +152,10 @@ class GetAndDel(PatternCase):
         self.put_all(["ro/1", "rw/1", "secret/1"])
         ann = self.limited_user(read="ro/", readwrite="rw/")
         self.assertEqual(self.got("--pattern", "ro/*", ann), [b"ro/1"])
-        if self.options.server:
-            self.assertEqual(self.got("--pattern", "*/1", ann), [b"ro/1", b"rw/1"])
         self.refusal("get", "--pattern", "ro/x*", "--must-exist", ann, status=8)
         self.lines("del", "--pattern", "ro/*", "--dry-run", ann)
-        for command, pattern in (("get", "secret/*"), ("del", "secret/*"), ("del", "ro/*")):
+        for command, pattern in (("get", "secret/*"), ("del", "secret/*"), ("del", "ro/*"),
+                                 ("get", "*/1"), ("get", "secret/1")):
             self.assertIn("permission denied",
                           self.refusal(command, "--pattern", pattern, "--must-exist", ann))
         self.assertEqual(self.lines("del", "--pattern", "rw/*", ann), ["1"])
@@ -166,19 +165,19 @@ class PartialRights(PatternCase):
     def test_a_command_that_sees_a_part_of_the_range_says_so(self):
         self.put_all(["app/a", "app/z"])
         ann = self.limited_user(readwrite="app/a", write="app/")
-        commands = (["ls", "app/"], ["tree", "app/"], ["du", "app/"], ["get", "--pattern", "app/*"],
-                    ["get", "--pattern", "app/*", "--count-only"])
-        deletions = (["del", "--pattern", "app/*", "--dry-run", "-w=json"],
-                     ["del", "--pattern", "app/", "--dry-run"], ["del", "--pattern", "app/*"])
+        commands = (["ls", "app/"], ["tree", "app/"], ["du", "app/"])
+        patterns = (["get", "--pattern", "app/*"], ["get", "--pattern", "app/*", "--count-only"],
+                    ["del", "--pattern", "app/*", "--dry-run", "-w=json"],
+                    ["del", "--pattern", "app/", "--dry-run"], ["del", "--pattern", "app/*"])
         status, text = (0, "may not read all keys") if self.options.server else (1, "denied")
         for words in commands:
             self.assertIn(text, self.run_ctl(*words, ann, status=status).stderr)
-        for words in deletions:
+        for words in patterns:
             self.assertIn("a prefix that you may read", self.refusal(*words, ann))
         self.assertEqual(self.lines("del", "--pattern", "app/a*", ann), ["1"])
         for ends in (["app/", "app/a"], ["app/b", "app0"]):
             self.run_ctl("role", "grant-permission", "some", "read", *ends, "--user=root:pw")
-        for words in (*commands, *deletions):
+        for words in (*commands, *patterns):
             self.lines(*words, ann)
 
 

@@ -33,23 +33,6 @@ struct Deletion {
 // What the key of a request is.
 enum class Selector : bool { range, pattern };
 
-// A walk omits the keys that the user may not read, and any of them could match the pattern.
-Status check_all_readable(browse::Store& store, const std::string& pattern) {
-  if (!has_wildcard(pattern) && !pattern.ends_with('/')) return {};  // Matches checks a single key
-  const std::string prefix = Pattern{pattern}.prefix();
-  pb::RangeRequest probe;
-  probe.set_key(browse::first_key(prefix));
-  probe.set_range_end(v3::prefix_end(prefix));
-  probe.set_count_only(true);
-  const auto response = store.range(probe);
-  if (response) return {};
-  if (response.error().code != Code::permission_denied) return response.error();
-  return Error{Code::permission_denied,
-               fmt::format("{}. To find every match, del must read all keys that begin with {}. "
-                           "Begin the pattern with a prefix that you may read",
-                           response.error().message, go_quoted(prefix))};
-}
-
 // Prints the keys that a request would delete, as they are read.
 class DeletionPreview {
  public:
@@ -111,9 +94,6 @@ Outcome<std::int64_t> DeletionPreview::print_range(v3::Client& client) {
 
 Outcome<std::int64_t> DeletionPreview::print_matches(v3::Client& client) {
   browse::Store store{client, context_.flags().command_timeout};
-  if (const Status readable = check_all_readable(store, request_.key()); !readable) {
-    return Failure{kExitError, readable.error().message};
-  }
   Matches matches{context_, store, request_.key(), 0};
   pb::RangeRequest each;
   each.set_keys_only(!request_.prev_kv());
@@ -235,7 +215,6 @@ Status MatchDeletion::add_steps(const std::vector<browse::Entry>& entries) {
 }
 
 Status MatchDeletion::make_plan() {
-  if (Status readable = check_all_readable(store_, each_.key()); !readable) return readable;
   std::vector<browse::Entry> entries;
   for (;;) {
     auto entry = matches_.next();
@@ -315,7 +294,8 @@ class Del final : public v3::ClientCommand {
              .group = Group::key_value,
              .arguments = {cli::Argument::key, cli::Argument::key}}} {
     del_.declare(flags());
-    flags().add("dry-run", is_dry_run_, "list the keys that would be deleted, and delete nothing");
+    flags().add("dry-run", del_.is_dry_run,
+                "list the keys that would be deleted, and delete nothing");
     flags().add("pattern", is_pattern_, "delete the keys that match <key>, a pattern as in ls");
     flags().add("must-exist", must_exist_, "exit with status 8 if there is no key to delete");
   }
@@ -331,7 +311,6 @@ class Del final : public v3::ClientCommand {
           {{"--prefix", del_.prefix}, {"--from-key", del_.from_key}, {"--range", del_.range}});
       if (!checked) return checked;
     }
-    if (is_dry_run_) del_.range = true;  // there is nothing to cancel
     const auto request = del_.request(args, context.err());
     if (!request) return request.error();
     const auto count =
@@ -345,7 +324,7 @@ class Del final : public v3::ClientCommand {
   // These two return the number of keys.
   Outcome<std::int64_t> remove(v3::Context& context, const pb::DeleteRangeRequest& request,
                                const std::vector<std::string>& args) {
-    if (is_dry_run_) {
+    if (del_.is_dry_run) {
       return DeletionPreview{context, request}.run(is_pattern_ ? Selector::pattern
                                                                : Selector::range);
     }
@@ -375,15 +354,15 @@ class Del final : public v3::ClientCommand {
     };
     if (const auto usable = text(); !usable) return usable.error();  // a winner must not fail
     pb::TxnRequest transaction = condition_.transaction(request.key());
-    if (!is_dry_run_) *transaction.add_success()->mutable_request_delete_range() = request;
+    if (!del_.is_dry_run) *transaction.add_success()->mutable_request_delete_range() = request;
     const auto response = (*client)->call(rpc::kTxn, transaction, context.deadline());
     if (!response) {
-      const bool is_unknown = !is_dry_run_ && v3::is_outcome_unknown(response.error());
+      const bool is_unknown = !del_.is_dry_run && v3::is_outcome_unknown(response.error());
       return Failure{kExitError, v3::error_text(response.error()),
                      is_unknown ? "The key may have been deleted.\n" : ""};
     }
     if (!response->succeeded()) return condition_.unmet(request.key(), *response);
-    if (is_dry_run_) return DeletionPreview{context, request}.run(Selector::range);
+    if (del_.is_dry_run) return DeletionPreview{context, request}.run(Selector::range);
     for (const pb::ResponseOp& each : response->responses()) deleted = each.response_delete_range();
     *deleted.mutable_header() = response->header();
     const auto printed = text();
@@ -411,7 +390,6 @@ class Del final : public v3::ClientCommand {
   }
 
   v3::DelFlags del_;
-  bool is_dry_run_ = false;
   bool is_pattern_ = false;
   bool must_exist_ = false;
   Condition condition_{*this, Condition::Write::del};

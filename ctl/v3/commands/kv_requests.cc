@@ -7,6 +7,7 @@
 #include <thread>
 
 #include <absl/strings/ascii.h>
+#include <absl/strings/match.h>
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
@@ -226,9 +227,19 @@ Outcome<pb::DeleteRangeRequest> DelFlags::request(const std::vector<std::string>
   }
   if (prefix && from_key) return exclusive("prefix", "from-key");
   if (args.size() > 1 && (prefix || from_key)) return too_many_keys();
+  // `del KEY --prev-kv true` is meant for one key.
+  const auto truth = std::ranges::find_if(args, [](const std::string& word) {
+    return absl::EqualsIgnoreCase(word, "true") || absl::EqualsIgnoreCase(word, "false");
+  });
+  if (args.size() > 1 && truth != args.end() && !range) {
+    return bad_args(
+        fmt::format("{} would be an end of the deleted range. A switch takes its value only after "
+                    "=, without a space. If you mean the range, add --range",
+                    go_quoted(*truth)));
+  }
   // An unset shell variable makes the key empty. A script without a terminal is not delayed.
   const bool is_everything = args[0].empty() && (prefix || from_key) && wants_notes(err);
-  if ((args.size() > 1 || is_everything) && !range) {
+  if ((args.size() > 1 || is_everything) && !range && !is_dry_run) {
     const std::string keys =
         is_everything ? "of the store"
                       : fmt::format("from {} up to {}", go_quoted(args[0]), go_quoted(args[1]));

@@ -71,6 +71,7 @@ struct DelFlags {
   bool prev_kv = false;
   bool from_key = false;
   bool range = false;
+  bool is_dry_run = false;  // so there is nothing to cancel
 
   void declare(FlagSet& flags);
   // For a range without --range, warns on `err` and waits two seconds so that the user can cancel.

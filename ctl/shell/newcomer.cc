@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <ostream>
 #include <string_view>
 #include <unistd.h>
@@ -23,7 +24,11 @@ constexpr auto kShortenable = std::to_array<std::string_view>(
      "role",      "snapshot",    "txn",      "user",       "version",     "watch"});
 
 // What becomes of the arguments beyond a command's limit. etcdctl drops them all.
-enum class Surplus : bool { ignored, refused };
+enum class Surplus : std::uint8_t {
+  ignored,
+  refused,
+  numbers_ignored,  // and other words refused: a number cannot be meant as a member or a directory
+};
 struct ArgumentLimit {
   std::string_view commands;  // each between bars
   std::size_t count;
@@ -37,7 +42,7 @@ constexpr auto kV3Limits = std::to_array<ArgumentLimit>({
     {"|put|", 2, Surplus::refused, kQuoteAdvice},
     {"|role grant-permission|", 4, Surplus::refused, kRangeAdvice},
     {"|role revoke-permission|", 3, Surplus::refused, kRangeAdvice},
-    {"|defrag|", 0, Surplus::refused,
+    {"|defrag|", 0, Surplus::numbers_ignored,
      "--endpoints or --cluster chooses the members, and --data-dir a directory."},
     {"|check perf|check datascale|", 0, Surplus::refused, "--load chooses the workload."},
     {"|downgrade cancel|", 0, Surplus::refused, "It cancels the downgrade to any version."},
@@ -121,7 +126,13 @@ Status check_surplus_words(const cli::Command& command, const std::vector<std::s
                            std::ostream& err) {
   const ArgumentLimit* limit = exceeded_limit(command, args.size());
   if (limit == nullptr) return {};
-  if (limit->surplus == Surplus::refused) {  // the words may be parts of a secret, so none is shown
+  const auto is_number = [](const std::string& word) {
+    return word.find_first_not_of("0123456789") == std::string::npos;
+  };
+  const bool is_ignored =
+      limit->surplus == Surplus::ignored ||
+      (limit->surplus == Surplus::numbers_ignored && std::ranges::all_of(args, is_number));
+  if (!is_ignored) {  // the words may be parts of a secret, so none is shown
     const auto is_truth = [](const std::string& word) { return word == "true" || word == "false"; };
     const char* const flag_advice = std::ranges::any_of(args, is_truth)
                                         ? " A switch takes its value only after =, without a space."
@@ -132,7 +143,7 @@ Status check_surplus_words(const cli::Command& command, const std::vector<std::s
                     limit->count == 0 ? "none" : std::to_string(limit->count), args.size(),
                     limit->advice, flag_advice)};
   }
-  if (!is_terminal(STDERR_FILENO)) return {};
+  if (limit->surplus == Surplus::ignored && !is_terminal(STDERR_FILENO)) return {};
   err << "Warning: " << name_below_root(command) << " ignores";
   for (std::size_t i = limit->count; i < args.size(); ++i) err << ' ' << go_quoted(args[i]);
   err << ". " << limit->advice << '\n' << std::flush;

@@ -1,6 +1,8 @@
 #include "ctl/browse/plan.h"
 
 #include <algorithm>
+#include <chrono>
+#include <thread>
 
 #include <fmt/format.h>
 
@@ -13,6 +15,9 @@ namespace {
 
 // Servers allow 1.5 MiB in a request unless they are told otherwise.
 constexpr std::size_t kBatchBytesMax = std::size_t{1} << 20;
+// A put may wait this long for the compaction of a large store, or for a member's restart.
+constexpr std::chrono::minutes kRepeatTime{3};
+constexpr std::chrono::milliseconds kRepeatPause{500};
 
 const std::string& key_of_step(const pb::TxnRequest& steps, int index) {
   const pb::TxnRequest& step = steps.success(index).request_txn();
@@ -39,12 +44,44 @@ struct Writing {
   Store& store;
   Plan::Report report;
   Plan::Written written;
+  const Plan::OnRepeat& on_repeat;
   bool may_have_written = false;
 
   Status write_batch(const pb::TxnRequest& batch);
   Status settle(const pb::TxnRequest& steps, int begin, int end, Result<pb::TxnResponse> response);
   Result<pb::TxnResponse> put_alone(const pb::PutRequest& put);
+  Result<pb::TxnResponse> repeat(const pb::TxnRequest& request, Result<pb::TxnResponse> response);
+  Result<pb::TxnResponse> find_written(const pb::TxnRequest& step);
 };
+
+// The conditions of a repeated transaction keep it from being applied twice.
+Result<pb::TxnResponse> Writing::repeat(const pb::TxnRequest& request,
+                                        Result<pb::TxnResponse> response) {
+  const auto until = std::chrono::steady_clock::now() + kRepeatTime;
+  for (bool is_first = true; !response && v3::is_outcome_unknown(response.error());
+       is_first = false) {
+    may_have_written = true;
+    if (std::chrono::steady_clock::now() >= until) break;
+    on_repeat(response.error());
+    if (!is_first) std::this_thread::sleep_for(kRepeatPause);
+    response = store.txn(request);
+  }
+  return response;
+}
+
+// The response has succeeded if the key is as the step would leave it.
+Result<pb::TxnResponse> Writing::find_written(const pb::TxnRequest& step) {
+  pb::TxnRequest read;
+  read.add_success()->mutable_request_range()->set_key(step.compare(0).key());
+  auto response = repeat(read, store.txn(read));
+  if (!response) return response;
+  const auto& kvs = response->responses(0).response_range().kvs();
+  const pb::PutRequest& put = step.success(0).request_put();
+  const bool has_put = !kvs.empty() && kvs[0].value() == put.value() &&
+                       (put.ignore_lease() || kvs[0].lease() == put.lease());
+  response->set_succeeded(step.success(0).has_request_put() ? has_put : kvs.empty());
+  return response;
+}
 
 // A Put is a few bytes shorter than its transaction, so it can store whatever `put` can.
 Result<pb::TxnResponse> Writing::put_alone(const pb::PutRequest& put) {
@@ -63,6 +100,10 @@ Status Writing::settle(const pb::TxnRequest& steps, int begin, int end,
   if (end - begin == 1 && result_of(response) == StepResult::too_large && first.compare().empty() &&
       first.success(0).has_request_put()) {
     response = put_alone(first.success(0).request_put());
+  }
+  if (on_repeat && !response) response = repeat(merge_steps(steps, begin, end), response);
+  if (on_repeat && end - begin == 1 && result_of(response) == StepResult::changed_meanwhile) {
+    response = find_written(first);
   }
   const std::optional<StepResult> result = result_of(response);
   if (result == StepResult::done || (!result && v3::is_outcome_unknown(response.error()))) {
@@ -103,21 +144,24 @@ Status Writing::write_batch(const pb::TxnRequest& batch) {
   }
   Status done;
   int index = 0;
-  if (may_be_denied(store, requests)) {
-    for (; done && index < batch.success_size(); ++index) {
-      const pb::TxnRequest& steps = batch.success(index).request_txn();
-      done = settle(steps, 0, steps.success_size(),
-                    store.txn(requests[static_cast<std::size_t>(index)]));
-    }
-    return done;
+  std::vector<Result<pb::TxnResponse>> responses;
+  if (!may_be_denied(store, requests)) {
+    responses = v3::send_each(store.client(), requests, store.timeout());
   }
-  for (auto& response : v3::send_each(store.client(), requests, store.timeout())) {
+  for (auto& response : responses) {
     const pb::TxnRequest& steps = batch.success(index++).request_txn();
-    const auto result = result_of(response);
-    if (!done && result && result != StepResult::done) continue;
+    if (!done && result_of(response) != StepResult::done) {
+      may_have_written |= !response && v3::is_outcome_unknown(response.error());
+      continue;
+    }
     if (!response) response = Error{response.error().code, v3::error_text(response.error())};
     const Status settled = settle(steps, 0, steps.success_size(), std::move(response));
     if (done) done = settled;
+  }
+  for (; done && index < batch.success_size(); ++index) {
+    const pb::TxnRequest& steps = batch.success(index).request_txn();
+    done = settle(steps, 0, steps.success_size(),
+                  store.txn(requests[static_cast<std::size_t>(index)]));
   }
   return done;
 }
@@ -271,7 +315,7 @@ Status Plan::carry_out(Store& store, Report report, Written written) {
     auto batch = grpc::parse_message<pb::TxnRequest>(bytes);
     if (!batch) return batch.error();
     v3::WriteLeases leases{store.client(), store.timeout()};
-    Writing writing{store, report, written};
+    Writing writing{store, report, written, on_repeat_};
     Status done = grant_leases(*batch, leases);
     if (done) done = writing.write_batch(*batch);
     if (!writing.may_have_written) leases.revoke();

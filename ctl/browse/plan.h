@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -66,6 +67,11 @@ class Plan {
   void add_barrier() { has_barrier_ = true; }
   // Each `new_ttl` has been running since `start`, so its lease gets only the time that is left.
   void start_ttls_at(EventLoop::Instant start) { ttls_start_ = start; }
+  // After an unknown outcome, repeats the transaction for some minutes, and calls `on_repeat` with
+  // each error. A key that already is as planned counts as written. Requires: add_change() adds
+  // all steps, with Guard::unchanged.
+  using OnRepeat = std::function<void(const Error& error)>;
+  void repeat_unknown_writes(OnRepeat on_repeat) { on_repeat_ = std::move(on_repeat); }
 
   // Returns the key of the first step that the user may not write, or an empty string. Changes no
   // key. Call it after the last step. Requires: all steps are within `prefix`.
@@ -88,6 +94,7 @@ class Plan {
 
   const v3::TxnOrder order_;
   std::optional<EventLoop::Instant> ttls_start_;
+  OnRepeat on_repeat_;  // empty: nothing is repeated
   bool may_have_written_ = false;
   // The steps of the transactions that will be in flight together.
   v3::ObjectSplitter<pb::TxnRequest> batch_{order_};

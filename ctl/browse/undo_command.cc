@@ -4,6 +4,7 @@
 #include <optional>
 #include <ostream>
 #include <unistd.h>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -84,23 +85,38 @@ class Undoing {
     }
     if (options_.time || writes() + skips_ == 0) note_included_change(scope);
     if (!neighbour_.empty()) run_.warn_of_neighbour(scope.prefix, neighbour_);
-    Status done = run_.store().check_quota(totals_.growth);
+    Store& store = run_.store();
+    Status done = backup_ != nullptr ? store.check_quota(totals_.growth)
+                                     : v3::check_quota_beside_history(
+                                           store.client(), totals_.growth, store.timeout());
     if (!done) done = Error{done.error().code, done.error().message + kNothingChanged};
-    if (done && !options_.is_dry_run && writes() > 0) done = confirm_and_write();
+    if (done && !options_.is_dry_run && writes() > 0) done = confirm_and_write(scope);
     if (run_.style.is_json) end_json();
     if (done && options_.is_dry_run && options_.time && writes() > 0) {
       words_.flush();
       run_.hint("To restore this state, run:\n  " + options_.command);
     }
     if (!done || options_.is_dry_run || (done_ == writes() && skips_ == 0)) return done;
-    return Error{
-        Code::aborted,
-        fmt::format("{} of {} not restored. To list them, run:\n  {}", writes() + skips_ - done_,
-                    counted(writes() + skips_, "key"), options_.dry_run_command)};
+    return Error{Code::aborted,
+                 fmt::format("{} of {} not restored. {}", writes() + skips_ - done_,
+                             counted(writes() + skips_, "key"),
+                             next_step(scope, "To list them", options_.dry_run_command))};
   }
 
  private:
   [[nodiscard]] std::int64_t writes() const { return totals_.writes(); }
+
+  // A compaction since the plan has made the command useless.
+  [[nodiscard]] std::string next_step(const Scope& scope, const char* purpose,
+                                      const std::string& command) const {
+    if (backup_ == nullptr) {
+      const auto read = run_.store().readable_revision(options_.revision, scope.prefix);
+      if (!read && read.error().code == Code::out_of_range) {
+        return "Meanwhile, " + read.error().message;
+      }
+    }
+    return fmt::format("{}, run:\n  {}", purpose, command);
+  }
 
   [[nodiscard]] bool selects(const std::string& key) const {
     return !options_.pattern || options_.pattern->matches(key);
@@ -258,11 +274,17 @@ class Undoing {
     return asks && !is_terminal(STDOUT_FILENO) ? run_.context.err() : words_;
   }
 
-  Status confirm_and_write() {
+  Status confirm_and_write(const Scope& scope) {
     if (!options_.is_confirmed && !confirm(run_.context, "Restore " + counted(writes(), "key"))) {
       return Error{Code::cancelled, std::string{"not confirmed"} + kNothingChanged};
     }
     words_.flush();
+    plan_.repeat_unknown_writes([this](const Error& error) {
+      if (std::exchange(done_at_warning_, done_) == done_) return;
+      progress_.clear();
+      run_.context.err() << "Warning: " << error.message << ". Trying again for some minutes.\n"
+                         << std::flush;
+    });
     const Status written =
         plan_.carry_out(run_.store(), [&](const std::string& key, StepResult result) {
           on_step(key, result);
@@ -276,8 +298,8 @@ class Undoing {
     if (!written) {
       return Error{
           written.error().code,
-          fmt::format("{}.\nAt least {} of {} were restored. To continue, run:\n  {}",
-                      written.error().message, done_, counted(writes(), "key"), options_.command)};
+          fmt::format("{}.\nAt least {} of {} were restored. {}", written.error().message, done_,
+                      counted(writes(), "key"), next_step(scope, "To continue", options_.command))};
     }
     return {};
   }
@@ -317,6 +339,7 @@ class Undoing {
   std::string neighbour_;  // the first one
   std::int64_t skips_ = 0;
   std::int64_t done_ = 0;
+  std::int64_t done_at_warning_ = -1;  // so one outage gets one warning
 };
 
 class Undo final : public BrowseCommand {

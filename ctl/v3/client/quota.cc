@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "common/compaction_rule.h"
 #include "common/fs/descriptor.h"
 #include "common/repack_rule.h"
 #include "ctl/shell/text/text.h"
@@ -36,6 +37,18 @@ struct QuotaUse {
 
   [[nodiscard]] bool has_space_for(std::uint64_t bytes) const {
     return quota_bytes <= 0 || std::cmp_less(bytes, quota_bytes - used_bytes);
+  }
+  [[nodiscard]] bool may_compact_for(std::uint64_t bytes) const {
+    const auto used = static_cast<double>(used_bytes);
+    const auto quota = static_cast<double>(quota_bytes);
+    const auto added = static_cast<double>(bytes);
+    return quota > 0 && used + added > kFullShare * quota && added > kSparedShare * (quota - used);
+  }
+  [[nodiscard]] std::string shortage_text(std::uint64_t bytes) const {
+    return fmt::format("this needs about {}, {} the store already uses {} of its quota of {}",
+                       size_text(bytes), has_space_for(bytes) ? "and" : "but",
+                       size_text(static_cast<std::uint64_t>(used_bytes)),
+                       size_text(static_cast<std::uint64_t>(quota_bytes)));
   }
 };
 
@@ -77,29 +90,26 @@ Result<QuotaUse> await_space(Client& client, std::uint64_t bytes,
   }
 }
 
-// The part of the size in use that the member frees by itself when it must.
-struct Reclaimable {
-  std::int64_t gap_bytes = 0;
-  std::int64_t history_bytes = 0;  // only with --auto-compaction-mode=size
-};
+// Empty if the member does not tell, as etcd.
+quoratepb::OverviewResponse read_overview(Client& client, std::chrono::nanoseconds timeout) {
+  auto overview = client.call(rpc::kOverview, quoratepb::OverviewRequest{},
+                              std::chrono::steady_clock::now() + timeout);
+  return overview ? std::move(*overview) : quoratepb::OverviewResponse{};
+}
 
-Reclaimable read_reclaimable(Client& client, std::chrono::nanoseconds timeout) {
+// The gaps that a repack will free once the store has grown to its quota.
+std::int64_t repacked_bytes(const quoratepb::OverviewResponse& overview) {
+  const std::int64_t gap_bytes = overview.db_gap_bytes();
+  return is_repack_worthwhile(overview.quota() + gap_bytes, gap_bytes) ? gap_bytes : 0;
+}
+
+std::int64_t read_history_bytes(Client& client) {
   constexpr std::chrono::minutes kCountTimeout{10};
-  const auto now = std::chrono::steady_clock::now();
-  const auto overview = client.call(rpc::kOverview, quoratepb::OverviewRequest{}, now + timeout);
-  if (!overview) return {};
-  Reclaimable found;
-  // By then, the store has grown to its quota.
-  const std::int64_t full_bytes = overview->quota() + overview->db_gap_bytes();
-  if (is_repack_worthwhile(full_bytes, overview->db_gap_bytes())) {
-    found.gap_bytes = overview->db_gap_bytes();
-  }
-  if (!overview->compacts_by_size()) return found;
-  if (const auto usage = client.call(rpc::kUsage, quoratepb::UsageRequest{}, now + kCountTimeout)) {
-    found.history_bytes = usage->total().history_bytes() +
-                          usage->total().history_revisions() * std::int64_t{PageFill::kColumnBytes};
-  }
-  return found;
+  const auto usage = client.call(rpc::kUsage, quoratepb::UsageRequest{},
+                                 std::chrono::steady_clock::now() + kCountTimeout);
+  if (!usage) return 0;
+  return usage->total().history_bytes() +
+         usage->total().history_revisions() * std::int64_t{PageFill::kColumnBytes};
 }
 
 // bbolt may fill only half of each page, so the estimate cannot tell whether the write fits etcd.
@@ -110,6 +120,22 @@ void warn_if_etcd(Client& client, std::chrono::nanoseconds timeout) {
   (void)write_all(
       STDERR_FILENO,
       "Warning: this may exceed etcd's quota, which would stop the puts of all clients.\n");
+}
+
+Result<QuotaUse> measure(Client& client, std::uint64_t bytes, std::chrono::nanoseconds timeout,
+                         AwaitCompaction awaits) {
+  if (bytes == 0) return QuotaUse{};
+  const auto read = awaits == AwaitCompaction::yes ? await_space : read_quota;
+  auto use = read(client, bytes, timeout);
+  if (!use || bytes < kBulkBytes || !use->has_space_for(bytes)) return use;
+  if (!use->has_space_for(bytes + kCloseToQuotaBytes)) {
+    std::this_thread::sleep_for(kSizeDelay);
+    use = read(client, bytes, timeout);
+  }
+  if (use && use->has_space_for(bytes) && !use->has_space_for(bytes * 5 / 2)) {
+    warn_if_etcd(client, timeout);
+  }
+  return use;
 }
 
 }  // namespace
@@ -132,32 +158,39 @@ std::uint64_t Growth::bytes() const {
 Status check_quota(Client& client, const Growth& growth, std::chrono::nanoseconds timeout,
                    AwaitCompaction awaits) {
   const std::uint64_t bytes = growth.bytes();
-  if (bytes == 0) return {};
-  const auto read = awaits == AwaitCompaction::yes ? await_space : read_quota;
-  auto use = read(client, bytes, timeout);
-  if (use && bytes >= kBulkBytes && use->has_space_for(bytes) &&
-      !use->has_space_for(bytes + kCloseToQuotaBytes)) {
-    std::this_thread::sleep_for(kSizeDelay);
-    use = read(client, bytes, timeout);
-  }
+  auto use = measure(client, bytes, timeout, awaits);
   if (!use) return use.error();
-  if (use->has_space_for(bytes)) {
-    if (bytes >= kBulkBytes && !use->has_space_for(bytes * 5 / 2)) warn_if_etcd(client, timeout);
-    return {};
-  }
-  const auto [gap_bytes, history_bytes] = read_reclaimable(client, timeout);
-  use->used_bytes -= std::min(gap_bytes + history_bytes, use->used_bytes);
   if (use->has_space_for(bytes)) return {};
-  return Error{
-      Code::failed_precondition,
-      fmt::format("this needs about {}, but the store already uses {} of its quota of {}. "
-                  "{}, or raise --quota-backend-bytes",
-                  size_text(bytes), size_text(static_cast<std::uint64_t>(use->used_bytes)),
-                  size_text(static_cast<std::uint64_t>(use->quota_bytes)),
-                  history_bytes > 0
-                      ? "That is without its history. Delete keys"
-                      : "Old values count until a compaction. Compact the history, write fewer "
-                        "keys between compactions")};
+  const auto overview = read_overview(client, timeout);
+  const std::int64_t history_bytes = overview.compacts_by_size() ? read_history_bytes(client) : 0;
+  use->used_bytes -= std::min(repacked_bytes(overview) + history_bytes, use->used_bytes);
+  if (use->has_space_for(bytes)) return {};
+  return Error{Code::failed_precondition,
+               fmt::format("{}. {}, or raise --quota-backend-bytes", use->shortage_text(bytes),
+                           history_bytes > 0
+                               ? "That is without its history. Delete keys"
+                               : "Old values count until a compaction. Compact the history, write "
+                                 "fewer keys between compactions")};
+}
+
+Status check_quota_beside_history(Client& client, const Growth& growth,
+                                  std::chrono::nanoseconds timeout) {
+  const std::uint64_t bytes = growth.bytes();
+  auto use = measure(client, bytes, timeout, AwaitCompaction::yes);
+  if (!use) return use.error();
+  if (!use->may_compact_for(bytes)) return {};
+  const auto overview = read_overview(client, timeout);
+  if (!overview.compacts_by_size()) {
+    use->used_bytes -= std::min(repacked_bytes(overview), use->used_bytes);
+    if (use->has_space_for(bytes)) return {};
+  }
+  return Error{Code::failed_precondition,
+               fmt::format("{}{}. First keep the old values with `snapshot save FILE`. Then repeat "
+                           "this command with --from-file FILE",
+                           use->shortage_text(bytes),
+                           overview.compacts_by_size()
+                               ? ", so the server could drop the old revision halfway"
+                               : "")};
 }
 
 }  // namespace quorate::ctl::v3

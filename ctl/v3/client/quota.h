@@ -31,5 +31,9 @@ class Growth {
 enum class AwaitCompaction : bool { no, yes };
 Status check_quota(Client& client, const Growth& growth, std::chrono::nanoseconds timeout,
                    AwaitCompaction awaits = AwaitCompaction::yes);
+// The same for an `undo`, whose source is the store's own history. So that history is not free
+// space, and the writes must not cause a compaction by size.
+Status check_quota_beside_history(Client& client, const Growth& growth,
+                                  std::chrono::nanoseconds timeout);
 
 }  // namespace quorate::ctl::v3

@@ -114,7 +114,7 @@ class TerminalTest(MemberCase):
         self.assertIn(f"Restored revision {revision} ",
                       self.on_terminal(*restore, *point.split(), "--data-dir=other").finish())
 
-    def test_the_loss_of_the_quorum_does_not_hide_how_to_continue(self):
+    def test_an_undo_outlasts_the_loss_of_the_quorum(self):
         member, other = self.cluster("ab")
         revision = member.put("key", "value")
         member.put("key", "mistake")
@@ -123,7 +123,10 @@ class TerminalTest(MemberCase):
         wait_for("the question", lambda: "[y/N]" in terminal.text())
         other.kill()
         terminal.type("y\n")
-        self.assertRegex(terminal.finish(), f"To continue, run:\n.* undo --to-revision {revision} ")
+        wait_for("the warning", lambda: "Trying again" in terminal.text())
+        other.start()
+        self.assertIn("Restored 1 key.", terminal.finish())
+        self.assertEqual(member.get("key"), "value")
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ import re
 import subprocess
 
 from browse_case import WAIT_SECONDS, BrowseCase, Terminal
-from objects_test import PODS, VALUES, CuttingRelay
+from objects_test import PODS, VALUES
 from support.cases.shared_server import main
 from support.ctl import CTL
 from when_test import next_second, typed
@@ -65,6 +65,37 @@ class Quoting(AdviceCase):
                               self.shell(f"quoratectl {line}", ETCDCTL_ENDPOINTS=self.endpoint))
 
 
+class BesideTheQuota(AdviceCase):
+    server_flags = ["--quota-backend-bytes=9000000", "--auto-compaction-mode=size"]
+
+    def test_an_undo_that_could_drop_its_revision_goes_through_a_snapshot(self):
+        revision = self.put_all([f"app/{n}" for n in range(240)], "v" * 15000, batch=40)
+        wanted = self.stored()
+        self.run_ctl("del", "--prefix", "app/")
+        undo = ["undo", f"--to-revision={revision}", "--yes"]
+        said = self.refusal(*undo, "app/")
+        self.assertRegex(said, "halfway.*snapshot save FILE.*--from-file FILE")
+        self.assertNotIn("ompact", said)
+        self.assertEqual(self.stored(), {})
+        self.run_ctl(*undo, "--exact", "app/7")
+        snapshot = os.path.join(self.scratch, "kept.db")
+        self.run_ctl("snapshot", "save", snapshot)
+        self.run_ctl(*undo, "app/", "--from-file", snapshot)
+        self.assertEqual(self.stored(), wanted)
+
+
+class WithoutCompaction(AdviceCase):
+    server_flags = ["--quota-backend-bytes=6000000"]
+
+    def test_an_undo_that_does_not_fit_advises_no_compaction(self):
+        revision = self.put_all([f"app/{n}" for n in range(240)], "v" * 15000, batch=40)
+        self.run_ctl("del", "--prefix", "app/")
+        said = self.refusal("undo", f"--to-revision={revision}", "--yes", "app/")
+        self.assertRegex(said, "already uses.*snapshot save FILE.*--from-file FILE")
+        self.assertNotIn("ompact", said)
+        self.assertEqual(self.stored(), {})
+
+
 class Continuing(AdviceCase):
     server_flags = ["--bcrypt-cost=4"]
 
@@ -75,20 +106,34 @@ class Continuing(AdviceCase):
         self.run_ctl("del", "--prefix", "--", os.path.commonprefix(keys))
         return revision, f"--to-time={typed(second)}"
 
+    def refused_undo(self, *words, meanwhile=lambda: None):
+        """Raises NOSPACE between the plan and the writes. Returns the screen."""
+        undo = Terminal([CTL, f"--endpoints=http://ann:secret@{self.endpoint}", "undo",
+                         "--command-timeout=60s", *words], self.environment)
+        undo.await_text("[y/N]")
+        meanwhile()
+        self.ask("maintenance/alarm", action="ACTIVATE", alarm="NOSPACE", memberID=1)
+        status, screen = undo.finish("y\n")
+        self.run_ctl("alarm", "disarm")
+        self.assertEqual(status, 1)
+        return screen
+
+    def test_an_interrupted_undo_prints_no_command_with_a_compacted_revision(self):
+        revision, _ = self.mistake(["a/1", "a/2"])
+        screen = self.refused_undo(f"--to-revision={revision}", "a/",
+                                   meanwhile=lambda: self.compact(self.revision()))
+        self.assertRegex(screen, f"At least 0 of 2 .* revision {revision} has been compacted")
+        self.assertNotIn("--to-revision", screen)
+
     def test_an_interrupted_undo_names_its_revision(self):
         self.put("/registry/other")
         revision, time = self.mistake(PODS)
         self.put("/registry/other", "later")
-        relay = CuttingRelay(self)
-        cut = subprocess.run(
-            [CTL, f"--endpoints=http://ann:secret@{relay.url.removeprefix('http://')}", "undo",
-             time, "--pattern", "/registry/*/shop/*", "-y"], capture_output=True, text=True,
-            check=False)
-        self.assertIn("At least 0 of 70 keys were restored", cut.stderr)
-        line = cut.stderr.splitlines()[-1]
+        screen = self.refused_undo(time, "--pattern", "/registry/*/shop/*")
+        self.assertIn("At least 0 of 70 keys were restored", screen)
+        line = screen.split("To continue, run:\n")[1].splitlines()[0] + " --yes"
         self.assertIn(f" --to-revision {revision} ", line)
         self.assertNotRegex(line, "--to-time|secret")
-        relay.before = float("inf")  # it cuts no more connections
         self.shell(line)
         self.assertEqual(self.stored(), self.stored(revision) | {b"/registry/other": (b"later", 0)})
 

@@ -6,7 +6,7 @@ import os
 import re
 import subprocess
 
-from browse_case import BrowseCase
+from browse_case import BrowseCase, Terminal
 from support.cases.shared_server import main
 from support.encoding import b64
 from support.relay import Relay
@@ -28,12 +28,15 @@ class CuttingRelay(Relay):
 
     def __init__(self, case):
         self.case, self.before = case, case.revision()
+        self.is_mended = False
         super().__init__(case.server.client_port)
 
     def chunks_of(self, source):
         for chunk in super().chunks_of(source):
-            if not self.is_client(source) and self.case.revision() > self.before:
-                wait_for("several writes", lambda: self.case.revision() >= self.before + 8)
+            if not self.is_client(source) and not self.is_mended and (
+                    self.case.revision() > self.before):
+                wait_for("several writes",
+                         lambda: self.case.revision() >= self.before + 8 or self.is_mended)
                 raise ConnectionAbortedError
             yield chunk
 
@@ -179,17 +182,32 @@ class Objects(BrowseCase):
     def test_several_writes_are_in_flight_and_a_second_run_finishes(self):
         full = self.put_all(PODS)
         file = self.exported()
-        for words, report in ((["undo", "/", f"--to-revision={full}", "--yes"], "At least 0 of 70"),
-                              (["import", file], "0 of 70 keys are imported")):
-            self.clear()
-            relay = CuttingRelay(self)
-            cut = subprocess.run([self.command()[0], "--endpoints=" + relay.url, *words],
-                                 capture_output=True, text=True, check=False)
-            self.assertEqual(cut.returncode, 1)
-            self.assertIn(report, cut.stderr)
-            self.assertLess(len(self.stored()), len(PODS))
-            self.run_ctl(*words)
-            self.assertEqual(self.stored(), self.stored(full))
+        self.clear()
+        cut = subprocess.run([self.command()[0], "--endpoints=" + CuttingRelay(self).url, "import",
+                              file], capture_output=True, text=True, check=False)
+        self.assertEqual(cut.returncode, 1)
+        self.assertIn("0 of 70 keys are imported", cut.stderr)
+        self.assertLess(len(self.stored()), len(PODS))
+        self.run_ctl("import", file)
+        self.assertEqual(self.stored(), self.stored(full))
+
+    def test_an_undo_outlives_lost_responses_and_the_compaction_of_its_revision(self):
+        self.put_all(PODS[:40] + OTHERS)
+        full, wanted = self.revision(), self.stored()
+        self.clear()
+        self.put_all(PODS[30:] + OTHERS[1:], "mistake")
+        relay = CuttingRelay(self)
+        undo = Terminal([self.command()[0], "--endpoints=" + relay.url, "--command-timeout=60s",
+                         "undo", "/", f"--to-revision={full}"], self.environment)
+        undo.await_text("[y/N]")
+        undo.type("y\n")
+        undo.await_text("Trying again")
+        self.compact(self.revision())
+        relay.is_mended = True
+        status, screen = undo.finish()
+        self.assertEqual(status, 0, screen)
+        self.assertIn(f"Restored {len(PODS + OTHERS)} keys.", screen)
+        self.assertEqual(self.stored(), wanted)
 
 
 class Denials(BrowseCase):

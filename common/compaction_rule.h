@@ -1,0 +1,13 @@
+// When compaction by size drops history. The server applies the rule, and `undo` must not set it
+// off against the revision that it restores.
+#pragma once
+
+namespace quorate {
+
+// No compaction is due for the quota before this share of it is in use. It is below the 80% from
+// which `status` and the alerts warn.
+inline constexpr double kFullShare = 0.75;
+// Deleted values stay until later puts have taken this share of the space that was left.
+inline constexpr double kSparedShare = 1.0 / 3;
+
+}  // namespace quorate

@@ -113,6 +113,7 @@ struct ClusterState {
   std::set<std::string> alarms{};  // known only if the revision is
   std::optional<std::int64_t> revision{};
   std::optional<std::int64_t> compact_revision{};
+  std::optional<std::int64_t> history_since{};  // Unix time of the oldest revision
   std::optional<std::int64_t> keys{};
   std::optional<std::int64_t> leases{};
   std::optional<std::int64_t> watchers{};  // of all members that respond

@@ -352,6 +352,7 @@ void take_store(const Visit& best, ClusterState& state) {
     for (const std::string& alarm : v3::alarms_in(*best.status)) state.alarms.insert(alarm);
   }
   if (best.overview) take_store_view(*best.overview, state);
+  state.history_since = best.history_since;
 }
 
 void add_watchers(const Visit& visit, ClusterState& state) {

@@ -117,6 +117,7 @@ std::string status_json(const ClusterState& state, const Diagnosis& diagnosis) {
       .add("alarms", null_unless(state.revision.has_value(), alarms))
       .add("revision", state.revision)
       .add("compact_revision", state.compact_revision)
+      .add("history_since", state.history_since)
       .add("keys", state.keys)
       .add("leases", state.leases)
       .add("watchers", state.watchers)

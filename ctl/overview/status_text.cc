@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "common/text/printable.h"
+#include "common/text/typed_time.h"
 
 namespace quorate::ctl::overview {
 namespace {
@@ -88,6 +89,13 @@ std::string history_fact(const ClusterState& state) {
   if (!state.compact_revision) return text;
   if (*state.compact_revision == 0) return text + ", never compacted";
   return fmt::format("{}, compacted at {}", text, *state.compact_revision);
+}
+
+std::string undo_fact(const ClusterState& state) {
+  if (!state.history_since) return {};
+  return fmt::format("reaches back {}, to {}",
+                     span_text(std::max<std::int64_t>(state.now - *state.history_since, 0)),
+                     local_time(Clock::Wall{std::chrono::seconds{*state.history_since}}));
 }
 
 // Any member compacts for its own memory or disk, and then nobody reaches the quota.
@@ -199,6 +207,7 @@ std::string facts_block(const ClusterState& state, const Diagnosis& diagnosis,
   add("Space", space_fact(fullest, style));
   add("Contents", fitted(contents_fact(state)));
   add("History", history_fact(state));
+  if (style.is_terminal) add("Undo", undo_fact(state));
   if (style.is_terminal) add("Compaction", history_limit_fact(state));
   if (state.revision) add("Alarms", alarms.empty() ? "none" : style.paint(Ink::red, alarms));
   add("Backup", fitted(backup_fact(state)));

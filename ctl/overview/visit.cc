@@ -47,7 +47,9 @@ void Visit::ask(rpc::Method<Request, Response> method, const Request& request,
     if (result) {
       response = std::move(*result);
       read_if_led();
-      if (std::is_same_v<Response, quoratepb::OverviewResponse>) ask_peers();
+      if (!std::is_same_v<Response, quoratepb::OverviewResponse>) return;
+      ask_peers();
+      ask_history();
     } else if (!std::is_same_v<Response, quoratepb::OverviewResponse>) {
       error_ = result.error();
       // The metrics alone may name a leader, although the member responds to no call.
@@ -92,6 +94,22 @@ void Visit::ask_peers() {
     if (!own->cannot_dial().empty()) ask_peers();
   };
   round_.call(client_->core(), rpc::kOverview, request, take, kFailingFast);
+}
+
+// The oldest revision may have no time, as the empty store's. The next one then stands in for it.
+void Visit::ask_history() {
+  if (overview->leader() == 0) return;
+  const std::int64_t oldest = std::max<std::int64_t>(overview->compact_revision(), 1);
+  quoratepb::TimesRequest request;
+  request.add_revisions(oldest);
+  request.add_revisions(oldest + 1);
+  const auto take = [this](const Result<quoratepb::TimesResponse>& result) {
+    if (!result) return;
+    for (const std::int64_t time : result->times()) {
+      if (time != 0 && !history_since) history_since = time;
+    }
+  };
+  round_.call(client_->core(), rpc::kTimes, request, take, kFailingFast);
 }
 
 // A member names its leader for a while after the quorum is gone. Only a read shows the truth.

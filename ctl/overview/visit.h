@@ -42,6 +42,7 @@ class Visit {
   // An overview for which the member has asked its peers. Only Quorate with other voters has one.
   std::optional<quoratepb::OverviewResponse> poll;
   std::optional<bool> serves;
+  std::optional<std::int64_t> history_since;         // Unix time of the oldest revision
   std::optional<findings::Certificate> certificate;  // that the endpoint has presented
   bool is_of_other_cluster = false;                  // set by the owner, once all visits are over
 
@@ -51,6 +52,7 @@ class Visit {
            std::optional<Response>& response);
   void read_if_led();
   void ask_peers();
+  void ask_history();
 
   std::unique_ptr<v3::Client> client_;
   client::Round round_;

@@ -2,6 +2,7 @@
 
 import json
 import os
+import time
 
 from support.cases.cluster_case import ClusterCase
 from support.cases.member_case import main
@@ -180,6 +181,34 @@ class OneMember(ClusterCase):
             self.ctl(self.at, *line.split(), status=1 if "--v2" in line else 128)
             self.assertIn(advice, self.stderr)
         self.assertEqual(state(), before)
+
+    def test_the_value_of_a_switch_is_no_end_of_a_deleted_range(self):
+        for key in ("/a", "b", "u", "v"):
+            self.server.put(key, "kept")
+        for line in ("/a --prev-kv true", "/a --must-exist False", "--prev-kv true v",
+                     "/a --dry-run true"):
+            self.ctl(self.at, "del", *line.split(), status=128)
+            self.assertIn("add --range", self.stderr, line)
+        self.assertEqual([self.server.get(key) for key in ("/a", "b", "u")], ["kept"] * 3)
+        self.assertEqual(self.ctl(self.at, "del", "true"), "0\n")
+        self.ctl(self.at, "del", "--range", "b", "true")
+        self.assertEqual([self.server.get(key) for key in ("/a", "b", "u")], ["kept", None, "kept"])
+
+    def test_defrag_only_warns_of_a_number(self):
+        self.assertIn("Finished defragmenting", self.ctl(self.at, "defrag", "123"))
+        self.assertIn('Warning: defrag ignores "123"', self.stderr)
+
+    def test_status_tells_how_far_back_undo_reaches(self):
+        def since():
+            return json.loads(self.ctl(self.at, "status", "-w=json"))["history_since"]
+
+        self.server.put("k", "first")
+        second = int(time.time())
+        self.assertLessEqual(since(), second)
+        wait_for("the next second", lambda: time.time() >= second + 1)
+        self.ctl(self.at, "compaction", str(self.server.put("k", "second")), "--physical")
+        self.assertTrue(second < since() <= time.time())
+        self.assertRegex(self.on_terminal(self.at, "status"), r"Undo\S* +\S*reaches back \d+ ")
 
     def test_a_terminal_is_warned_before_all_keys_are_deleted(self):
         for flag in ("--prefix", "--from-key"):

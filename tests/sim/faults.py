@@ -4,9 +4,12 @@ The faults whose names begin with "explorer:" are for the explorer, which must a
 Those that begin with "scheduler:" are for sim_size.
 
     faults.py [--only WORD] [--seeds N]
+    faults.py --verify
 
---only   faults whose names have this word
---seeds  how many runs each fault gets until it is found (1000)
+--only    faults whose names have this word
+--seeds   how many runs each fault gets until it is found (1000)
+--verify  builds nothing, and only looks for the code that each fault replaces, also for those of
+          bootstrap_faults.py; scripts/check does that
 
 Works on a copy of the sources in build/faults. The first build takes some minutes.
 """
@@ -14,6 +17,7 @@ Works on a copy of the sources in build/faults. The first build takes some minut
 import argparse
 import contextlib
 import os
+import runpy
 import shlex
 import shutil
 import subprocess
@@ -146,8 +150,8 @@ FAULTS = [
           "Member plain = member; plain.auto_promote = false; "
           "return to_json(MemberChange{plain, false});"),
     Fault("the log is cut before the table's file is safe",
-          "server/replica/core/backend_flusher.cc",
-          "std::min(durable_, start)",
+          "server/replica/core/log_retention.cc",
+          "std::min(store.durable, start)",
           "core_.consensus.node().applied_index()"),
     Fault("the file does not say which entries it holds",
           "server/replica/core/apply_loop.cc",
@@ -411,11 +415,29 @@ def is_found(fault, seeds):
     return failure is not None
 
 
+def verify():
+    others = runpy.run_path(os.path.join(ROOT, "tests", "sim", "bootstrap_faults.py"))["FAULTS"]
+    faults = FAULTS + EXPLORED + [Fault(name, file, right, wrong)
+                                  for _, file, name, right, wrong in others]
+    moved = 0
+    for fault in faults:
+        path = os.path.join(ROOT, fault.file)
+        count = read(path).count(fault.right.encode()) if os.path.isfile(path) else 0
+        if count != 1:
+            moved += 1
+            print(f'{fault.file}: the planted fault "{fault.name}" needs this code once, but it '
+                  f"occurs {count} times. Update the fault in tests/sim/.\n{fault.right}")
+    return 1 if moved else 0
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n", maxsplit=1)[0])
     parser.add_argument("--only", default="")
     parser.add_argument("--seeds", type=int, default=1000)
+    parser.add_argument("--verify", action="store_true")
     flags = parser.parse_args()
+    if flags.verify:
+        return verify()
     copy_sources(COPY)
     if not os.path.exists(os.path.join(BUILD, "build.ninja")):
         set_up = run("meson", "setup", BUILD, COPY, "--buildtype=release")

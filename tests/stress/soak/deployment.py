@@ -14,7 +14,7 @@ from typing import Any
 from stress.overload import wire
 from stress.soak.checks.history import History
 from stress.soak.hardware import SOURCE, Hardware
-from stress.soak.machine import DISK_BYTES, Machine, by_size
+from stress.soak.machine import DISK_BYTES, Machine
 from stress.soak.pki import SERVICE, Pki
 from stress.soak.switch import Switch
 from stress.soak.timeline import Timeline
@@ -91,7 +91,7 @@ class Deployment:
         if self.is_heavy:
             machine.flags.remove(SMALL_LOG)
             machine.flags += HEAVY_PACE
-            machine.compaction_flags = by_size(HEAVY_QUOTA)
+            machine.compaction_flags = (f"--quota-backend-bytes={HEAVY_QUOTA}",)
         else:
             machine.flags += [*PACE, f"--backup-url={BUCKET}", f"--backup-recipients={recipient}"]
         machine.hardware.give_second_disk(machine.backup_dir)

@@ -1,10 +1,12 @@
 """The heavy profile. Three members hold 150 MB on the real disk, under a load that saturates the
 machine. Each round has one fault, and the load goes on while the cluster recovers.
 
-The members have a quota of 400 MB, compact by size, and archive every change to a directory. The
-checked clients also write values of 100 kB. A fault is a kill of one member or of all, a stop of
-15 s, a pause, a member that cannot be dialed, a wiped disk, `defrag` or `snapshot save`. The run
-prints how long each fault took, how long writes paused, and when the member took a write again.
+The members have a quota of 400 MB and no compaction flag, so they compact by size as the default
+does. They archive every change to a directory. The checked clients also write values of 100 kB.
+
+A fault is a kill of one member or of all, a stop of 15 s, a pause, a member that cannot be dialed,
+a wiped disk, `defrag` or `snapshot save`. The run prints how long each fault took, how long writes
+paused, and when the member took a write again.
 
 The checks of run.py apply to the checked clients' keys, and also these:
 
@@ -33,7 +35,7 @@ from stress.soak.storm import shuffled_forever
 
 WARM_UP_SECONDS = 20  # the history reaches the quota meanwhile
 # These findings of `status` can last a minute under the load. The next fault does not wait.
-BACKGROUND_WORK = ("backup", "repack", "space")
+BACKGROUND_WORK = ("backup", "erasure", "repack", "space")
 
 
 def kill_all(deployment: Deployment, _: list[Machine], rng: random.Random) -> Iterator[str]:

@@ -16,7 +16,7 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
       gate_{ports.backend, ports.tasks},
       ports_{ports.log,       gate_,        ports.peers,
              ports.tasks,     ports.tokens, std::move(ports.hash_password),
-             ports.snapshots, ports.index},
+             ports.snapshots, ports.index,  ports.sizes},
       log_{std::move(log)},
       state_{
           StateMachine::Options{
@@ -65,7 +65,10 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
       apply_loop_{core_,
                   ports_,
                   {flusher_, leases_, members_, watches_, access_listeners_},
-                  node().applied_index()} {}
+                  node().applied_index()},
+      auto_compactor_{core_},
+      size_compactor_{core_, ports_, quota_, flusher_, installer_},
+      space_alarm_{core_, quota_, installer_} {}
 
 // ---- Starting and stopping
 
@@ -132,6 +135,9 @@ void Replica::tick() {
   missing_times_.tick();
   state_.times().sweep_slice(store().index(), store().compacted());
   state_.authors().sweep_slice(store().index(), store().compacted());
+  if (lifecycle_.is_stopped()) return;
+  auto_compactor_.tick();
+  space_alarm_.tick();
 }
 
 RaftStatus Replica::raft_status() const {
@@ -174,6 +180,7 @@ void Replica::flush() {
   if (!installer_.is_busy()) flusher_.end_turn();
   apply_loop_.end_turn();
   if (apply_loop_.waiting() == 0) installer_.end_turn();
+  size_compactor_.end_turn();
   // The callbacks above may have proposed more. Start another turn for those proposals.
   if (proposer_.has_due_batch()) later([] {});
 }

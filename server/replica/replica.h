@@ -18,7 +18,6 @@
 #include "server/replica/core/lease_coordinator.h"
 #include "server/replica/core/missing_times.h"
 #include "server/replica/core/proposer.h"
-#include "server/replica/core/quota.h"
 #include "server/replica/core/reads.h"
 #include "server/replica/core/snapshot_installer.h"
 #include "server/replica/core/watches.h"
@@ -28,6 +27,10 @@
 #include "server/replica/members/member_changes.h"
 #include "server/replica/members/publication.h"
 #include "server/replica/members/start_guard.h"
+#include "server/replica/space/auto_compactor.h"
+#include "server/replica/space/quota.h"
+#include "server/replica/space/size_compactor.h"
+#include "server/replica/space/space_alarm.h"
 #include "server/replica/v2_expiry.h"
 
 namespace quorate::replica {
@@ -142,6 +145,9 @@ class Replica final {
   MissingTimes missing_times_;
   SnapshotInstaller installer_;
   ApplyLoop apply_loop_;
+  AutoCompactor auto_compactor_;
+  SizeCompactor size_compactor_;
+  SpaceAlarm space_alarm_;
 };
 
 }  // namespace quorate::replica

@@ -130,6 +130,8 @@ replica::Config replica_config(const config::Config& config, const wal::Identity
   out.quota_bytes = config.storage.quota_backend_bytes;
   out.compacts_by_size = config.compaction.is_by_size;
   out.is_compaction_default = config.compaction.is_default;
+  out.compaction_period = config.compaction.period;
+  out.compaction_revisions = config.compaction.revisions;
   out.index_bytes_max = static_cast<std::int64_t>(config.budgets.index);
   out.election_timeout = duration_cast<milliseconds>(config.raft.election_timeout);
   out.lease_ttl_min = lease::shortest_ttl(

@@ -48,19 +48,17 @@ Cluster::Cluster(Runtime& runtime, Storage& storage, const bootstrap::Start& sta
                                          runtime.metrics.backup, runtime.loop, runtime.clock,
                                          runtime.log)},
       index_saver_{runtime, replica_},
+      size_reader_{runtime.loop, data_layout(runtime.config.member).backend.string()},
       replica_(
           member_config(runtime.config, storage.data().identity),
           replica::Ports{wal_, backups_->backend(), peers_.port(), loop_tasks_, *runtime.tokens,
                          make_password_hash(runtime.config.auth, runtime.secrets),
-                         &storage.snapshot_loader(), &index_saver_},
+                         &storage.snapshot_loader(), &index_saver_, &size_reader_},
           std::move(storage.data().raft), Rng{random_seed()}, runtime.clock, runtime.log),
       dump_on_failure_{[this] { dump_to_log(); }},
       step_down_(replica_, peers_, runtime.timers, runtime.clock,
                  runtime.config.raft.election_timeout, runtime.log),
       version_monitor_{replica_, peers_},
-      auto_compactor_{runtime.config.compaction, replica_, runtime.clock, runtime.log},
-      size_compactor_{runtime, replica_},
-      space_alarm_{replica_, runtime.clock, runtime.log},
       defragmenter_(storage.backend(), *storage.data().wal, replica_, *backups_, runtime.clock,
                     runtime.log),
       disk_monitor_{runtime, wal_, replica_, step_down_},
@@ -118,7 +116,6 @@ void Cluster::tick(std::uint64_t heartbeats) {
   // stalled.
   const bool has_rested = heartbeats <= heartbeats_at_rest() && replica_.is_at_rest();
   for (auto ticks = has_rested ? heartbeats : 1; ticks > 0; --ticks) replica_.tick();
-  auto_compactor_.tick();
   step_down_.look_at_links();
 }
 
@@ -140,7 +137,6 @@ void Cluster::run_tasks() {
   wal_.tick();
   backups_->tick(replica_);
   version_monitor_.tick();
-  space_alarm_.tick();
   disk_monitor_.tick();
   if (storage_.backend().has_failed_read()) step_down_.backend_is_unreadable();
   index_saver_.tick();
@@ -168,7 +164,6 @@ void Cluster::end_turn() {
   replica_.flush();
   if (has_stopped_) return;
   disk_monitor_.end_turn();
-  size_compactor_.end_turn();
   defragmenter_.end_turn();
 }
 
@@ -211,7 +206,7 @@ void Cluster::close() {
   backups_.reset();
   disk_monitor_.stop();
   index_saver_.close();
-  size_compactor_.close();
+  size_reader_.close();
 }
 
 void Cluster::dump_to_log() {

@@ -16,7 +16,6 @@
 #include "server/runtime/replica_ports.h"
 #include "server/runtime/runtime.h"
 #include "server/wiring/storage.h"
-#include "server/wiring/tasks/auto_compactor.h"
 #include "server/wiring/tasks/backups.h"
 #include "server/wiring/tasks/cluster_version_monitor.h"
 #include "server/wiring/tasks/cluster_watch.h"
@@ -24,8 +23,7 @@
 #include "server/wiring/tasks/disk_monitor.h"
 #include "server/wiring/tasks/index_saver.h"
 #include "server/wiring/tasks/leader_step_down.h"
-#include "server/wiring/tasks/size_compactor.h"
-#include "server/wiring/tasks/space_alarm.h"
+#include "server/wiring/tasks/size_reader.h"
 
 namespace quorate {
 
@@ -92,14 +90,12 @@ class Cluster {
   WalPort wal_;
   std::unique_ptr<Backups> backups_;  // until close()
   IndexSaver index_saver_;
+  SizeReader size_reader_;
   replica::Replica replica_;
   std::shared_ptr<const net::Account> clients_;  // shared with the frontend, which is built later
   DumpOnFailure dump_on_failure_;
   LeaderStepDown step_down_;
   ClusterVersionMonitor version_monitor_;
-  AutoCompactor auto_compactor_;
-  SizeCompactor size_compactor_;
-  SpaceAlarm space_alarm_;
   Defragmenter defragmenter_;
   DiskMonitor disk_monitor_;
   std::map<MemberId, EventLoop::Instant> release_asked_;  // by the beginning of the connection

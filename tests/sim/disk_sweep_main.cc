@@ -13,7 +13,7 @@
 #include <string>
 
 #include "common/rng.h"
-#include "server/replica/storage/size_compaction.h"
+#include "server/replica/space/size_compaction.h"
 #include "tests/sim/seed_loop.h"
 
 namespace quorate::sim {

@@ -14,7 +14,7 @@
 
 #include "common/page_fill.h"
 #include "common/rng.h"
-#include "server/replica/storage/history_walk.h"
+#include "server/replica/space/history_walk.h"
 #include "tests/sim/seed_loop.h"
 #include "tests/sim/size_maintenance.h"
 

@@ -26,7 +26,7 @@
 #include "common/rng.h"
 #include "common/space_thresholds.h"
 #include "server/backend/space_scheduler.h"
-#include "server/replica/storage/size_compaction.h"
+#include "server/replica/space/size_compaction.h"
 
 namespace quorate::sim {
 namespace {

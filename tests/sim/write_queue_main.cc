@@ -1,5 +1,5 @@
-// Simulates the queue of writes that wait for a nearly full disk (server/replica/core/quota.h). The
-// member is real, and the disk is a number that is measured once a second. It demands:
+// Simulates the queue of writes that wait for a nearly full disk (server/replica/space/quota.h).
+// The member is real, and the disk is a number that is measured once a second. It demands:
 //
 //   1. No large write starves, however many small ones arrive.
 //   2. A small write that fits does not wait for the large ones, except in a flood of small ones.

@@ -14,6 +14,8 @@
 
 namespace quorate::replica {
 
+class SizePort;
+
 // The memory that a row of a transaction takes: in the response, and before that for its number.
 inline constexpr std::size_t kResponseRowBytesMin = 32;
 inline constexpr std::uint64_t kDefaultCatchupEntries = 5000;
@@ -37,6 +39,8 @@ struct Config {
   std::int64_t quota_bytes = std::int64_t{2} << 30;  // negative: none
   bool compacts_by_size = false;                     // read it through Quota::compacts_by_size()
   bool is_compaction_default = false;                // the operator has not chosen the mode
+  std::chrono::nanoseconds compaction_period{0};     // the history that is kept; 0: no limit
+  std::int64_t compaction_revisions = 0;             // likewise, if there is no period
   std::int64_t lease_ttl_min = 2;                    // in seconds; see lease::shortest_ttl()
   std::chrono::milliseconds election_timeout{1000};  // Raft's
   std::chrono::seconds lease_checkpoint_interval{300};
@@ -80,6 +84,7 @@ struct Ports {
   auth::Store::PasswordHash hash_password;
   SnapshotPort* snapshots = nullptr;  // null: the member installs no snapshots
   IndexPort* index = nullptr;         // null: the index is never saved
+  SizePort* sizes = nullptr;          // null: the history is never measured
 };
 
 }  // namespace quorate::replica

@@ -12,7 +12,7 @@
 #include "server/replica/core/apply_loop.h"
 #include "server/replica/core/backend_flusher.h"
 #include "server/replica/core/consensus.h"
-#include "server/replica/core/quota.h"
+#include "server/replica/core/space_gate.h"
 #include "server/replica/propose/change_refusal.h"
 #include "server/replica/propose/dialect.h"
 #include "server/replica/propose/member_update.h"
@@ -113,7 +113,7 @@ void Proposer::propose(Request request, std::string_view wire, CommandDone done)
 
 void Proposer::admit(CommandHeader header, Request request, std::string_view wire, CommandDone done,
                      Repeat repeat) {
-  Quota& quota = parts_.quota;
+  SpaceGate& quota = parts_.quota;
   const std::uint64_t cost = space_cost(request);
   Status admitted = core_.lifecycle.is_stopped() ? Status{etcd_error::kStopped()}
                                                  : check_anonymous(header.who, request);
@@ -143,7 +143,7 @@ void Proposer::propose(v2store::Command request, V2Done done) {
   if (!is_open) return done(is_open.error());
   const auto admitted = parts_.quota.admit(request);
   if (!admitted) return done(admitted.error());
-  const bool waits = *admitted == Quota::Admitted::after_waiting;
+  const bool waits = *admitted == SpaceGate::Admitted::after_waiting;
   const std::uint64_t cost = waits ? space_cost(request) : 0;
   if (request.operation != v2store::Operation::expire) request.time = core_.clock.wall();
   enqueue(

@@ -22,7 +22,7 @@ namespace quorate::replica {
 class ApplyLoop;
 class BackendFlusher;
 class MemberRequests;
-class Quota;
+class SpaceGate;
 
 // Receives the outcome of a v2 request. The node in it is valid only during the call.
 using V2Done = Callback<void(Result<V2Outcome>)>;
@@ -34,7 +34,7 @@ class Proposer {
     const ApplyLoop& apply_loop;
     const BackendFlusher& flusher;
     MemberRequests& members;
-    Quota& quota;
+    SpaceGate& quota;
   };
   Proposer(const Core& core, Parts parts);
 

@@ -1,4 +1,4 @@
-#include "server/replica/storage/auto_compaction.h"
+#include "server/replica/space/auto_compaction.h"
 
 #include <string>
 

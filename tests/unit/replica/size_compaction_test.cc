@@ -1,11 +1,11 @@
 // --auto-compaction-mode=size: the rule, the walk that measures the history, and writes that wait.
-#include "server/replica/storage/size_compaction.h"
+#include "server/replica/space/size_compaction.h"
 
 #include <doctest/doctest.h>
 
 #include "common/rng.h"
 #include "server/replica/base/errors.h"
-#include "server/replica/storage/history_walk.h"
+#include "server/replica/space/history_walk.h"
 #include "tests/unit/common/test_seed.h"
 #include "tests/unit/replica/hand_member.h"
 

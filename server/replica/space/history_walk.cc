@@ -1,4 +1,4 @@
-#include "server/replica/storage/history_walk.h"
+#include "server/replica/space/history_walk.h"
 
 #include <algorithm>
 #include <bit>

@@ -14,7 +14,7 @@
 
 #include "common/result.h"
 #include "server/mvcc/key_index.h"
-#include "server/replica/storage/size_compaction.h"
+#include "server/replica/space/size_compaction.h"
 
 namespace quorate::replica {
 

@@ -1,4 +1,4 @@
-#include "server/replica/storage/size_compaction.h"
+#include "server/replica/space/size_compaction.h"
 
 #include <algorithm>
 #include <bit>

@@ -17,47 +17,40 @@
 #include "common/function_ref.h"
 #include "server/replica/core/backend_flusher.h"
 #include "server/replica/core/core.h"
-#include "server/replica/propose/proposal_queue.h"
-#include "server/replica/storage/size_compaction.h"
+#include "server/replica/core/space_gate.h"
+#include "server/replica/space/size_compaction.h"
 
 namespace quorate::replica {
 
 // Thread: main.
-class Quota {
+class Quota final : public SpaceGate {
  public:
   Quota(const Core& core, const BackendFlusher& flusher) : core_{core}, flusher_{flusher} {}
 
   // Checks a v3 request against the quota. `cost` comes from space_cost().
-  [[nodiscard]] bool has_space_for(std::uint64_t cost) const;
-  // Checks a v2 request against the quota and the disk, and reserves disk space for it. A refusal
-  // raises no alarm.
-  enum class Admitted : std::uint8_t { at_once, after_waiting };
-  [[nodiscard]] Result<Admitted> admit(const v2store::Command& request);
-  // Raises this member's NOSPACE alarm, then fails the request. A learner raises no alarm: the
-  // cluster does not depend on it, so its quota must not stop the clients of other members.
-  void refuse(Request refused, CommandDone done);
+  [[nodiscard]] bool has_space_for(std::uint64_t cost) const override;
+  [[nodiscard]] Result<Admitted> admit(const v2store::Command& request) override;
+  void refuse(Request refused, CommandDone done) override;
   // True if any member has a NOSPACE alarm, and the request adds data that applying would not
   // refuse.
-  [[nodiscard]] bool is_held_back(const Request& request) const;
+  [[nodiscard]] bool is_held_back(const Request& request) const override;
   // A learner warns while its data exceeds its quota, even if it has no clients.
   void tick();
   // True if this member compacts by size now. A compaction applies to the whole cluster, so the
   // default has exceptions that an explicit --auto-compaction-mode=size lacks.
   [[nodiscard]] bool compacts_by_size() const;
 
-  // ---- Writes that wait. The small ones keep the order of their arrival, and so do the others.
+  // ---- Writes that wait
 
   // If not, the caller reserves the write's disk space. Otherwise release() does.
-  [[nodiscard]] bool must_wait(std::uint64_t cost) const;
-  // Requires: the proposal's command is pending in the proposer.
-  void hold(OwnProposal proposal, std::uint64_t cost);
-  [[nodiscard]] bool is_awaited() const { return !waiting_.empty(); }
+  [[nodiscard]] bool must_wait(std::uint64_t cost) const override;
+  void hold(OwnProposal proposal, std::uint64_t cost) override;
+  [[nodiscard]] bool is_awaited() const override { return !waiting_.empty(); }
   // True if a compaction by size must not wait for slow readers.
   [[nodiscard]] bool is_pressing() const;
-  // Removes and returns the proposals that fit now, and those whose deadline has come.
-  [[nodiscard]] std::vector<OwnProposal> release(Deadline now);
-  bool withdraw(RequestId id);  // false: it does not wait
-  void admit_first();           // even beyond the quota
+  [[nodiscard]] std::vector<OwnProposal> release(Deadline now) override;
+  bool withdraw(RequestId id) override;
+  void admit_first();  // even beyond the quota
   // Refuses those that cost `cost_min` or more with NOSPACE.
   void refuse_waiting(std::int64_t cost_min);
   [[nodiscard]] StoreUse use() const;
@@ -88,10 +81,10 @@ class Quota {
   void set_disk_capacity(std::int64_t bytes) { disk_capacity_ = bytes; }
   // Fails for a large delete whose tombstones the disk cannot take. Walks the delete's ranges if
   // the disk is too small for a delete of all keys.
-  [[nodiscard]] Status check_deletes(const Request& request) const;
+  [[nodiscard]] Status check_deletes(const Request& request) const override;
   [[nodiscard]] bool is_disk_full() const { return measured_disk_space_ == 0; }
   // Reserves disk space for a request. If there is too little, reserves nothing and returns false.
-  [[nodiscard]] bool take_disk_space(std::uint64_t cost);
+  [[nodiscard]] bool take_disk_space(std::uint64_t cost) override;
 
  private:
   struct Waiting {

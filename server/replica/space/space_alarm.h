@@ -6,30 +6,29 @@
 
 #include <optional>
 
-#include "common/clock.h"
-#include "common/log/log.h"
-#include "server/replica/replica.h"
+#include "server/replica/core/snapshot_installer.h"
+#include "server/replica/space/quota.h"
 
-namespace quorate {
+namespace quorate::replica {
 
 // Thread: main.
 class SpaceAlarm {
  public:
   // The arguments must outlive this.
-  SpaceAlarm(replica::Replica& replica, const Clock& clock, const Log& log)
-      : replica_{replica}, clock_{clock}, log_{log} {}
+  SpaceAlarm(const Core& core, const Quota& quota, const SnapshotInstaller& installer)
+      : core_{core}, quota_{quota}, installer_{installer} {}
 
-  void tick();  // about once a second
+  void tick();
 
  private:
   [[nodiscard]] bool is_needless() const;
   void disarm();
 
-  replica::Replica& replica_;
-  const Clock& clock_;
-  const Log& log_;
+  Core core_;
+  const Quota& quota_;
+  const SnapshotInstaller& installer_;
   std::optional<Clock::Steady> needless_since_;
   bool is_disarming_ = false;
 };
 
-}  // namespace quorate
+}  // namespace quorate::replica

@@ -1,10 +1,12 @@
-#include "server/wiring/tasks/space_alarm.h"
+#include "server/replica/space/space_alarm.h"
 
 #include <chrono>
 #include <cstdint>
 #include <utility>
 
-namespace quorate {
+#include "server/replica/core/proposer.h"
+
+namespace quorate::replica {
 namespace {
 
 // The margin and the delay keep a store near its quota from raising and ending the alarm in turns.
@@ -15,15 +17,15 @@ constexpr std::chrono::seconds kDisarmDelay{20};
 
 void SpaceAlarm::tick() {
   if (!is_needless()) return needless_since_.reset();
-  const Clock::Steady now = clock_.now();
+  const Clock::Steady now = core_.clock.now();
   if (!needless_since_) needless_since_ = now;
   if (now - *needless_since_ >= kDisarmDelay && !is_disarming_) disarm();
 }
 
 bool SpaceAlarm::is_needless() const {
-  if (replica_.is_installing_snapshot()) return false;
-  if (!replica_.state().alarms().has({etcdserverpb::NOSPACE, replica_.config().id})) return false;
-  const replica::LimitUse quota = replica_.quota().use().quota;
+  if (installer_.is_busy()) return false;
+  if (!core_.state.alarms().has({etcdserverpb::NOSPACE, core_.config.id})) return false;
+  const LimitUse quota = quota_.use().quota;
   return quota.used_bytes < quota.limit_bytes / 5 * kDisarmBelowFifths;
 }
 
@@ -32,15 +34,15 @@ void SpaceAlarm::disarm() {
   is_disarming_ = true;
   etcdserverpb::AlarmRequest request;
   request.set_action(etcdserverpb::AlarmRequest::DEACTIVATE);
-  request.set_memberid(replica_.config().id.value());
+  request.set_memberid(core_.config.id.value());
   request.set_alarm(etcdserverpb::NOSPACE);
-  auto ended = [this](const replica::Command&, const Result<replica::Applied>& result) {
+  auto ended = [this](const Command&, const Result<Applied>& result) {
     is_disarming_ = false;
     if (!result) return;
     needless_since_.reset();
-    log_.info("disarmed this member's NOSPACE alarm, because it is well below its quota");
+    core_.log.info("disarmed this member's NOSPACE alarm, because it is well below its quota");
   };
-  replica_.proposer().propose_own({}, std::move(request), std::move(ended));
+  core_.proposer.propose_own({}, std::move(request), std::move(ended));
 }
 
-}  // namespace quorate
+}  // namespace quorate::replica

@@ -1,4 +1,4 @@
-#include "server/replica/core/quota.h"
+#include "server/replica/space/quota.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,0 +1,39 @@
+// What the proposer asks before a write may take space. space/quota.h implements it.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "server/replica/propose/pending.h"
+#include "server/replica/propose/proposal_queue.h"
+
+namespace quorate::replica {
+
+class SpaceGate {
+ public:
+  enum class Admitted : std::uint8_t { at_once, after_waiting };
+
+  virtual ~SpaceGate() = default;
+  [[nodiscard]] virtual bool has_space_for(std::uint64_t cost) const = 0;
+  [[nodiscard]] virtual bool is_held_back(const Request& request) const = 0;
+  [[nodiscard]] virtual bool must_wait(std::uint64_t cost) const = 0;
+  [[nodiscard]] virtual Status check_deletes(const Request& request) const = 0;
+  [[nodiscard]] virtual bool take_disk_space(std::uint64_t cost) = 0;
+  // Checks a v2 request against the quota and the disk, and reserves disk space for it. A refusal
+  // raises no alarm.
+  [[nodiscard]] virtual Result<Admitted> admit(const v2store::Command& request) = 0;
+  // Raises this member's NOSPACE alarm, then fails the request. A learner raises no alarm: the
+  // cluster does not depend on it, so its quota must not stop the clients of other members.
+  virtual void refuse(Request refused, CommandDone done) = 0;
+
+  // ---- Writes that wait. The small ones keep the order of their arrival, and so do the others.
+
+  // Requires: the proposal's command is pending in the proposer.
+  virtual void hold(OwnProposal proposal, std::uint64_t cost) = 0;
+  [[nodiscard]] virtual bool is_awaited() const = 0;
+  // Removes and returns the proposals that fit now, and those whose deadline has come.
+  [[nodiscard]] virtual std::vector<OwnProposal> release(Deadline now) = 0;
+  virtual bool withdraw(RequestId id) = 0;  // false: it does not wait
+};
+
+}  // namespace quorate::replica

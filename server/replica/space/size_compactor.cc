@@ -1,0 +1,127 @@
+#include "server/replica/space/size_compactor.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "server/replica/core/consensus.h"
+#include "server/replica/core/reads.h"
+#include "server/replica/space/auto_compactor.h"
+#include "server/replica/space/size_port.h"
+
+namespace quorate::replica {
+namespace {
+
+// While live data keeps the quota nearly full, `status` needs recent measurements. Those take at
+// most a twentieth of the time.
+constexpr int kRestPerMeasurement = 20;
+constexpr std::chrono::seconds kRestMin{1};
+
+}  // namespace
+
+SizeCompactor::SizeCompactor(const Core& core, const Ports& ports, Quota& quota,
+                             const BackendFlusher& flusher, SnapshotInstaller& installer)
+    : core_{core},
+      tasks_{ports.tasks},
+      sizes_{ports.sizes},
+      quota_{quota},
+      flusher_{flusher},
+      installer_{installer} {}
+
+void SizeCompactor::end_turn() {
+  if (is_busy_ || sizes_ == nullptr || !quota_.compacts_by_size()) return;
+  StoreUse use = quota_.use();
+  const bool is_leader = core_.consensus.node().role() == raft::Role::leader;
+  if (!is_leader && use.quota.wanted_bytes == 0) use.quota = {};
+  if (!use.is_nearly_full(Limit::quota)) quota_.set_mostly_live(false);
+  if (!use.is_nearly_full(Limit::disk)) quota_.set_history_spent(false);
+  const auto is_nearly_full = [&](Limit limit) { return use.is_nearly_full(limit); };
+  if (std::ranges::any_of(kAllLimits, is_nearly_full) && is_due(use)) measure(use);
+}
+
+bool SizeCompactor::is_due(const StoreUse& use) const {
+  if (flusher_.is_compacting() || installer_.is_busy()) return false;
+  if (core_.state.store().is_writing() || core_.consensus.node().leader() == MemberId{})
+    return false;
+  const bool has_rested = core_.clock.now() >= rests_until_;
+  if (must_retry_) return has_rested;
+  if (use.quota.wanted_bytes > 0 || use.has_moved_since(measured_)) return true;
+  // A delete makes history out of live data, and hardly changes the use.
+  const bool has_changed = measured_revision_ != core_.state.store().revision() ||
+                           measured_.quota.used_bytes != use.quota.used_bytes ||
+                           use.disk.wanted_bytes > measured_.disk.wanted_bytes;
+  return has_rested && has_changed &&
+         (use.is_nearly_full(Limit::quota) || use.is_pressing(Limit::disk));
+}
+
+void SizeCompactor::measure(const StoreUse& use) {
+  const Revision compacted = core_.state.store().compacted();
+  is_busy_ = true;
+  measured_ = use;
+  measured_revision_ = core_.state.store().revision();
+  measurement_ = Measurement{
+      core_.clock.now(), compacted, core_.reads.pins().take(), {measured_revision_, compacted}};
+  installer_.when_written([this] { walk(); });
+}
+
+// Somebody else's compaction would wait for the pin, and may make this member's own unnecessary.
+bool SizeCompactor::goes_on() {
+  const Measurement& measurement = measurement_.value();
+  const bool is_outdated =
+      measurement.pin.is_void() || installer_.is_busy() || core_.lifecycle.is_stopped() ||
+      measurement.compacted != core_.state.store().compacted() || !quota_.compacts_by_size();
+  if (!is_outdated) return true;
+  measured_ = {};
+  ended(false);
+  return false;
+}
+
+void SizeCompactor::walk() {
+  if (!goes_on()) return;
+  Measurement& measurement = measurement_.value();
+  if (!measurement.walk.advance(core_.state.store().index())) {
+    return tasks_.later([this] { walk(); });
+  }
+  const auto time_bytes =
+      static_cast<std::int64_t>(core_.state.times().memory_bytes_from(measurement.compacted));
+  sizes_->measure(
+      [done = std::move(measurement.walk), time_bytes](const ReadValueSizes& read) mutable {
+        return done.measure(read, time_bytes);
+      },
+      [this](const Result<MeasuredHistory>& history) {
+        if (!goes_on()) return;
+        if (history) return decide(*history);
+        core_.log.warn("failed to measure the history", {{"error", history.error().message}});
+        ended(true);
+      });
+}
+
+void SizeCompactor::decide(const MeasuredHistory& history) {
+  const Clock::Steady begun = std::exchange(measurement_, std::nullopt).value().begun;
+  const SizeDecision decision = decide_by_size(measured_, history);
+  quota_.set_mostly_live(decision.is_mostly_live);
+  quota_.set_history_spent(decision.is_history_spent);
+  // A write that came later may follow a delete that the measurement lacks.
+  const bool still_waits = measured_.quota.wanted_bytes > 0 && quota_.use().quota.wanted_bytes > 0;
+  if (still_waits) quota_.refuse_waiting(decision.capacity_bytes);
+  if (still_waits && decision.admits_one) quota_.admit_first();
+  if (decision.compact_at) {
+    if (core_.config.is_compaction_default) quota_.set_default_compaction(*decision.compact_at);
+    measured_ = {};
+    core_.log.info("the history is near a limit", {{"limit", limit_name(decision.limit)}});
+    return auto_compact(core_, *decision.compact_at, "size",
+                        [this](bool has_succeeded) { ended(!has_succeeded); });
+  }
+  const Clock::Steady now = core_.clock.now();
+  rests_until_ =
+      now + std::max<Clock::Steady::duration>(kRestMin, kRestPerMeasurement * (now - begun));
+  ended(false);
+}
+
+void SizeCompactor::ended(bool must_retry) {
+  measurement_.reset();
+  is_busy_ = false;
+  must_retry_ = must_retry;
+  if (must_retry) rests_until_ = core_.clock.now() + kRestMin;
+}
+
+}  // namespace quorate::replica

@@ -88,6 +88,7 @@ std::unique_ptr<Member> ClusterSimulation::make_member(
   options.config.id = id;
   options.config.raft.id = id;
   options.config.raft.has_failover = has_failover(id);
+  options.config.space.put_bytes_min = 1;
   options.config.name = raft::to_text(id);
   machines_.insert(id);
   machines_.insert(initial_members.begin(), initial_members.end());
@@ -226,7 +227,7 @@ void ClusterSimulation::disturb_watcher(ReplicaMember& member) {
 void ClusterSimulation::demand(Member& leader) {
   ReplicaMember& member = replica_member(leader);
   if (!member.is_serving()) return;
-  member.replica().quota().set_disk_space(kPlenty);
+  member.replica().quota().set_disk({.put_bytes = kPlenty});
   has_promoted_all_ = promotions_->has_promoted_all(member);
   // A member on a full disk holds proposals for seconds, and each event would add one.
   if (!clients_.is_served() && world().scheduler.now() >= next_demand_) {
@@ -293,7 +294,7 @@ void ClusterSimulation::fill_disk() {
   ReplicaMember& full = replica_member(*member);
   full.turn([&] {
     full.replica().quota().begin_disk_measurement();
-    full.replica().quota().set_disk_space(space);
+    full.replica().quota().set_disk({.put_bytes = space});
   });
 }
 

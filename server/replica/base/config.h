@@ -11,6 +11,7 @@
 #include "server/auth/token_provider.h"
 #include "server/raft/node.h"
 #include "server/replica/base/ports.h"
+#include "server/replica/base/thresholds.h"
 
 namespace quorate::replica {
 
@@ -46,6 +47,7 @@ struct Config {
   std::chrono::seconds lease_checkpoint_interval{300};
   std::chrono::nanoseconds watch_progress_interval = std::chrono::minutes{10};
   std::int64_t index_bytes_max = std::int64_t{1} << 40;  // only compaction by size keeps to it
+  SpaceThresholds space;
   std::int64_t large_backend_bytes = kLargeBackendBytes;
   bool marks_entries = false;            // for the archive: see EntryMark
   bool checks_history_at_start = false;  // see HistoryCheck

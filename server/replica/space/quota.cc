@@ -3,26 +3,16 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/full_disk.h"
 #include "common/repack_rule.h"
 #include "server/replica/apply/space.h"
 #include "server/replica/base/errors.h"
 #include "server/replica/core/proposer.h"
 
 namespace quorate::replica {
-namespace {
 
-// A write is small if it costs less than this.
-constexpr std::int64_t kSmallWriteBytes = 16 << 10;
-// The first write in the queue lets this many bytes of small writes pass. Without a limit, they
-// could take all the space that a compaction frees for it.
-constexpr std::int64_t kPassingBytesMax = 1'000'000;
-
-std::int64_t disk_bytes_for(std::int64_t cost) {
-  return std::max<std::int64_t>(cost * std::int64_t{kCopiesOnDisk}, kDiskSpaceMin);
+std::int64_t Quota::disk_bytes_for(std::int64_t cost) const {
+  return std::max(cost * std::int64_t{kCopiesOnDisk}, core_.config.space.put_bytes_min);
 }
-
-}  // namespace
 
 void Quota::begin_disk_measurement() {
   ++disk_measurements_;
@@ -30,19 +20,26 @@ void Quota::begin_disk_measurement() {
 }
 
 // The backend has yet to take its space for the changes that it lacks.
-void Quota::set_disk_space(std::uint64_t bytes, std::optional<std::int64_t> backend_bytes) {
-  measured_disk_space_ = bytes;
-  disk_space_ = bytes - std::min<std::uint64_t>(bytes, flusher_.unflushed_bytes());
+void Quota::set_disk(const DiskReading& reading) {
+  disk_ = reading;
+  if (std::cmp_less(disk_.put_bytes, core_.config.space.put_bytes_min)) disk_.put_bytes = 0;
+  disk_space_ =
+      disk_.put_bytes - std::min<std::uint64_t>(disk_.put_bytes, flusher_.unflushed_bytes());
+  // History is dropped for this limit, so two readings must agree.
+  if (disk_.is_periodic) {
+    disk_limit_ = std::max(std::exchange(last_disk_limit_, disk_.limit_bytes), disk_.limit_bytes);
+  }
   const auto is_refused = [&](const Waiting& each) {
     if (!exceeds_disk(each.cost)) return false;
     if (each.arrival == disk_measurements_) {
       wants_disk_measured_ = true;
       return false;
     }
-    if (!compacts_by_size() || !backend_bytes) return true;
+    if (!compacts_by_size() || !disk_.backend_bytes) return true;
     const std::int64_t used = flusher_.size().used_bytes;
-    const StoreUse now{.disk = {used + *backend_bytes, used, disk_bytes_for(each.cost)},
-                       .file_system_bytes = file_system_bytes_};
+    const StoreUse now{.disk = {used + *disk_.backend_bytes, used, disk_bytes_for(each.cost)},
+                       .file_system_bytes = disk_.file_system_bytes,
+                       .thresholds = core_.config.space};
     return !now.can_make_disk_space(is_history_spent_);
   };
   for (auto& [command, done] : take_waiting(is_refused)) done(command, kNoDiskSpace());
@@ -56,10 +53,10 @@ void Quota::set_history_spent(bool is_so) {
 // The backend writes a delete's tombstones in one transaction, which needs their size twice and a
 // margin. If they did not fit, no later compaction could ever reach the backend.
 Status Quota::check_deletes(const Request& request) const {
-  constexpr std::int64_t kSmallBytes = 200'000;  // member/reserve has space for these
   const std::int64_t taken =
       flusher_.size().used_bytes + static_cast<std::int64_t>(core_.state.store().unflushed_bytes());
-  const std::int64_t bytes_max = std::max(kSmallBytes, (disk_capacity_ - taken) / 5 * 2);
+  const std::int64_t bytes_max =
+      std::max(core_.config.space.small_delete_bytes, (disk_.capacity_bytes - taken) / 5 * 2);
   if (taken <= bytes_max) return {};  // no tombstone is larger than the row that it deletes
   if (tombstone_bytes(request, core_.state.store().index(), bytes_max) <= bytes_max) return {};
   return Error{Code::resource_exhausted,
@@ -68,7 +65,7 @@ Status Quota::check_deletes(const Request& request) const {
 }
 
 bool Quota::exceeds_disk(std::int64_t cost) const {
-  return std::cmp_less(measured_disk_space_ / kCopiesOnDisk, cost);
+  return std::cmp_less(disk_.put_bytes / kCopiesOnDisk, cost);
 }
 
 bool Quota::take_disk_space(std::uint64_t cost) {
@@ -275,13 +272,14 @@ std::vector<OwnProposal> Quota::release(Deadline now) {
 
 // Removes and returns the oldest small write, if it fits, and may pass the first write.
 std::optional<OwnProposal> Quota::take_passing() {
+  const SpaceThresholds& limits = core_.config.space;
   Waiting& first = waiting_.front();
-  if (first.cost < kSmallWriteBytes) return std::nullopt;
+  if (first.cost < limits.small_write_bytes) return std::nullopt;
   if (!has_space_for(static_cast<std::uint64_t>(first.cost))) return std::nullopt;
   const auto small = std::ranges::find_if(
-      waiting_, [](const Waiting& each) { return each.cost < kSmallWriteBytes; });
+      waiting_, [&](const Waiting& each) { return each.cost < limits.small_write_bytes; });
   if (small == waiting_.end()) return std::nullopt;
-  if (first.passed_bytes + small->cost > kPassingBytesMax) return std::nullopt;
+  if (first.passed_bytes + small->cost > limits.passing_bytes_max) return std::nullopt;
   if (!take_disk_space(static_cast<std::uint64_t>(small->cost))) return std::nullopt;
   first.passed_bytes += small->cost;
   OwnProposal passing = std::move(small->proposal);
@@ -341,7 +339,8 @@ StoreUse Quota::use() const {
   StoreUse use{.memory = {core_.config.index_bytes_max, static_cast<std::int64_t>(memory)},
                .disk = {disk_limit_, size.used_bytes},
                .gap_bytes = size.gap_bytes - excused_gap_bytes(),
-               .file_system_bytes = file_system_bytes_};
+               .file_system_bytes = disk_.file_system_bytes,
+               .thresholds = core_.config.space};
   if (core_.config.quota_bytes >= 0) use.quota = {core_.config.quota_bytes, v3_bytes()};
   if (!is_awaited()) return use;
   const Waiting& first = waiting_.front();

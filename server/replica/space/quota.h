@@ -22,6 +22,20 @@
 
 namespace quorate::replica {
 
+// One measurement of the data directory's disks.
+struct DiskReading {
+  // The space for puts on the fullest disk. Deletes and compactions may also use the reserve.
+  std::uint64_t put_bytes = std::numeric_limits<std::uint64_t>::max();
+  // What the backend could grow by after a vacuum; it may be negative. It is missing if a smaller
+  // backend would not give puts more space.
+  std::optional<std::int64_t> backend_bytes{};
+  // The size that the backend can reach on its own disk. No compaction helps a separate WAL disk.
+  std::int64_t limit_bytes = LimitUse::kUnlimited;
+  std::int64_t capacity_bytes = LimitUse::kUnlimited;  // the same with the reserve
+  std::int64_t file_system_bytes = 0;                  // the size of that disk
+  bool is_periodic = true;                             // only those count for compactions
+};
+
 // Thread: main.
 class Quota final : public SpaceGate {
  public:
@@ -68,21 +82,11 @@ class Quota final : public SpaceGate {
   // True if a write waits that the last measurement would refuse. Measure the disk at once then.
   [[nodiscard]] bool wants_disk_measured() const { return wants_disk_measured_; }
   void begin_disk_measurement();
-  // Ends that measurement, with the space for puts. Deletes and compactions may use the reserve.
-  // `backend_bytes` is what the backend could grow by after a vacuum, and may be negative. It is
-  // missing if a smaller backend would not give puts more space.
-  void set_disk_space(std::uint64_t bytes, std::optional<std::int64_t> backend_bytes = {});
-  // Sets the size to which the backend can grow on its disk, and the size of that disk.
-  void set_disk_limit(std::int64_t bytes, std::int64_t file_system_bytes) {
-    disk_limit_ = bytes;
-    file_system_bytes_ = file_system_bytes;
-  }
-  // Sets the size that the backend could reach if it took the reserve too.
-  void set_disk_capacity(std::int64_t bytes) { disk_capacity_ = bytes; }
+  void set_disk(const DiskReading& reading);  // ends that measurement
   // Fails for a large delete whose tombstones the disk cannot take. Walks the delete's ranges if
   // the disk is too small for a delete of all keys.
   [[nodiscard]] Status check_deletes(const Request& request) const override;
-  [[nodiscard]] bool is_disk_full() const { return measured_disk_space_ == 0; }
+  [[nodiscard]] bool is_disk_full() const { return disk_.put_bytes == 0; }
   // Reserves disk space for a request. If there is too little, reserves nothing and returns false.
   [[nodiscard]] bool take_disk_space(std::uint64_t cost) override;
 
@@ -99,6 +103,7 @@ class Quota final : public SpaceGate {
   [[nodiscard]] bool take_disk_space_for(const Waiting& first);
   [[nodiscard]] std::vector<PendingCommands::Entry> take_waiting(
       FunctionRef<bool(const Waiting&)> is_taken);
+  [[nodiscard]] std::int64_t disk_bytes_for(std::int64_t cost) const;
   [[nodiscard]] bool exceeds_disk(std::int64_t cost) const;
   [[nodiscard]] std::int64_t excused_gap_bytes() const;
   [[nodiscard]] std::int64_t charged_bytes() const;
@@ -122,10 +127,9 @@ class Quota final : public SpaceGate {
   std::uint64_t next_warning_tick_ = 0;
   std::uint64_t disk_measurements_ = 0;  // that have begun
   std::uint64_t disk_space_ = std::numeric_limits<std::uint64_t>::max();
-  std::uint64_t measured_disk_space_ = disk_space_;  // before any reservation
+  DiskReading disk_;  // before any reservation
   std::int64_t disk_limit_ = LimitUse::kUnlimited;
-  std::int64_t disk_capacity_ = LimitUse::kUnlimited;
-  std::int64_t file_system_bytes_ = 0;
+  std::int64_t last_disk_limit_ = LimitUse::kUnlimited;
 };
 
 }  // namespace quorate::replica

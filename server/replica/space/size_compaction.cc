@@ -5,7 +5,6 @@
 #include <cstdlib>
 
 #include "common/ensure.h"
-#include "common/full_disk.h"
 #include "common/repack_rule.h"
 
 namespace quorate::replica {
@@ -15,10 +14,10 @@ namespace {
 // estimate: the sample's rows together are about as large as the largest value.
 constexpr std::int64_t kSampleErrorMax = 4;
 constexpr std::int64_t kHistoryShare = 8;
-constexpr std::int64_t kDiskFloorBytesMax = 128'000'000;
 
 std::int64_t disk_floor(const StoreUse& store, std::int64_t live_bytes) {
-  return std::min((store.file_system_bytes - live_bytes) / kHistoryShare, kDiskFloorBytesMax);
+  return std::min((store.file_system_bytes - live_bytes) / kHistoryShare,
+                  store.thresholds.disk_floor_bytes_max);
 }
 
 // 1 or more if the store is nearly full. A disk that is mostly taken by others limits no history.
@@ -91,7 +90,7 @@ bool StoreUse::is_nearly_full(Limit limit) const {
 bool StoreUse::is_pressing(Limit limit) const {
   if (limit == Limit::quota) return quota.wanted_bytes > 0;
   if (limit == Limit::memory) return memory.free_bytes() <= 0;
-  return disk.free_bytes() <= disk.limit_bytes / 32 + 2 * std::int64_t{kDiskSpaceMin};
+  return disk.free_bytes() <= disk.limit_bytes / 32 + 2 * thresholds.put_bytes_min;
 }
 
 bool StoreUse::can_make_disk_space(bool is_history_spent) const {

@@ -30,6 +30,7 @@
 #include <utility>
 
 #include "common/id.h"
+#include "server/replica/base/thresholds.h"
 
 namespace quorate::replica {
 
@@ -58,6 +59,7 @@ struct StoreUse {
   LimitUse disk{};
   std::int64_t gap_bytes = 0;          // the part of quota.used_bytes that a repack would free
   std::int64_t file_system_bytes = 0;  // the size of the disk, with other programs' files
+  SpaceThresholds thresholds{};
 
   [[nodiscard]] const LimitUse& of(Limit limit) const;
   // True if a compaction is due for this limit, provided that enough of the store is history.

@@ -50,12 +50,7 @@ bool is_on_same_disk(const std::filesystem::path& one, const std::filesystem::pa
 // Of the fullest disk, beyond the reserve.
 struct DiskMonitor::Space {
   std::uint64_t for_wal = kUnknownFreeBytes;
-  std::uint64_t for_puts = kUnknownFreeBytes;
-  // The size that the backend can reach on its own disk. No compaction helps a separate WAL disk.
-  std::int64_t backend_limit = replica::LimitUse::kUnlimited;
-  std::int64_t file_system_bytes = 0;                             // of that disk
-  std::int64_t backend_capacity = replica::LimitUse::kUnlimited;  // with the reserve
-  std::optional<std::int64_t> backend_bytes;                      // see Quota::set_disk_space()
+  replica::DiskReading reading;
   bool is_over_quota = false;  // EDQUOT, although the disk reports free space
 };
 
@@ -67,6 +62,7 @@ DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
   const auto returning_bytes = static_cast<std::uint64_t>(backend::unused_bytes(size) +
                                                           std::max(copy_bytes, earlier_copy_bytes));
   Space space;
+  replica::DiskReading& reading = space.reading;
   // Each may be a mount point. This use also lets an idle server notice that its files are gone.
   for (const auto& directory : {place.member, place.wal}) {
     const auto disk = disk_space(directory);
@@ -74,15 +70,15 @@ DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
     const bool has_backend = is_on_same_disk(directory, place.member);
     space.for_wal = std::min(space.for_wal, disk->bytes());
     const std::uint64_t for_puts = bytes_for_puts(*disk, has_backend ? returning_bytes : 0);
-    if (!has_backend && for_puts <= space.for_puts) space.backend_bytes.reset();
-    space.for_puts = std::min(space.for_puts, for_puts);
+    if (!has_backend && for_puts <= reading.put_bytes) reading.backend_bytes.reset();
+    reading.put_bytes = std::min(reading.put_bytes, for_puts);
     if (!has_backend) continue;
     const auto free = std::min<std::uint64_t>(disk->free_bytes, replica::LimitUse::kUnlimited);
-    space.backend_bytes = static_cast<std::int64_t>(free + returning_bytes) -
-                          static_cast<std::int64_t>(disk->kept_bytes);
-    space.backend_limit = size.used_bytes + *space.backend_bytes;
-    space.backend_capacity = space.backend_limit + static_cast<std::int64_t>(disk->kept_bytes);
-    space.file_system_bytes = static_cast<std::int64_t>(
+    reading.backend_bytes = static_cast<std::int64_t>(free + returning_bytes) -
+                            static_cast<std::int64_t>(disk->kept_bytes);
+    reading.limit_bytes = size.used_bytes + *reading.backend_bytes;
+    reading.capacity_bytes = reading.limit_bytes + static_cast<std::int64_t>(disk->kept_bytes);
+    reading.file_system_bytes = static_cast<std::int64_t>(
         std::min<std::uint64_t>(disk->total_bytes, replica::LimitUse::kUnlimited));
   }
   // After EDQUOT, only the backend's writer tries again. An attempt from here could take the last
@@ -94,16 +90,16 @@ DiskMonitor::Space DiskMonitor::measure(const replica::BackendSize& size) {
         quota_refuses_reserve(place.backend, backend::StartReserve::Margin::for_backlog);
   }
   if (wal_.is_out_of_space() || is_over_quota_) {
-    const bool is_limit_hidden = space.for_puts >= kDiskSpaceMin;
-    space.for_wal = space.for_puts = 0;
+    const bool is_limit_hidden = reading.put_bytes >= kDiskSpaceMin;
+    space.for_wal = reading.put_bytes = 0;
     if (!is_limit_hidden) return space;
     cautious_until_ = runtime_.clock.now() + kCautionTime;
-    space.backend_bytes.reset();
+    reading.backend_bytes.reset();
     if (!is_over_quota_) return space;  // only the WAL lacks space
     space.is_over_quota = true;
     // The backend cannot grow, so its history must yield as on any full disk.
-    space.backend_bytes = static_cast<std::int64_t>(returning_bytes);
-    space.backend_capacity = space.backend_limit = size.used_bytes + *space.backend_bytes;
+    reading.backend_bytes = static_cast<std::int64_t>(returning_bytes);
+    reading.capacity_bytes = reading.limit_bytes = size.used_bytes + *reading.backend_bytes;
   } else if (runtime_.clock.now() < cautious_until_) {
     space.for_wal = std::min(space.for_wal, backend::StartReserve::kSpareBytes);
   }
@@ -117,10 +113,7 @@ DiskMonitor::DiskMonitor(Runtime& runtime, WalPort& wal, replica::Replica& repli
                                          backend::StartReserve::Margin::for_start);
   const Space space = measure(replica_.backend_size());
   wal_.set_free_bytes(space.for_wal);
-  replica_.quota().set_disk_space(space.for_puts);
-  replica_.quota().set_disk_capacity(space.backend_capacity);
-  last_backend_limit_ = space.backend_limit;
-  replica_.quota().set_disk_limit(replica::LimitUse::kUnlimited, space.file_system_bytes);
+  replica_.quota().set_disk(space.reading);
 }
 
 void DiskMonitor::tick() {
@@ -137,13 +130,12 @@ void DiskMonitor::end_turn() {
   replica_.quota().begin_disk_measurement();
   worker_.post(
       [this, size = replica_.backend_size(), is_tick = std::exchange(is_tick_due_, false)] {
-        const Space space = measure(size);
+        Space space = measure(size);
+        space.reading.is_periodic = is_tick;
         const bool has_moved = is_tick && datadir::has_moved(data_layout(runtime_.config.member));
         runtime_.loop.post([this, space, is_tick, has_moved] {
           is_measuring_ = false;
-          replica_.quota().set_disk_space(space.for_puts < kDiskSpaceMin ? 0 : space.for_puts,
-                                          space.backend_bytes);
-          replica_.quota().set_disk_capacity(space.backend_capacity);
+          replica_.quota().set_disk(space.reading);
           if (!is_tick) return;
           note_move(has_moved);
           measured(space);
@@ -166,15 +158,11 @@ void DiskMonitor::note_move(bool has_moved) {
 }
 
 void DiskMonitor::measured(const Space& space) {
-  const std::uint64_t free_bytes = space.for_puts;
+  const std::uint64_t free_bytes = space.reading.put_bytes;
   runtime_.metrics.disk.available_bytes.set(free_bytes == kUnknownFreeBytes
                                                 ? std::numeric_limits<double>::quiet_NaN()
                                                 : static_cast<double>(free_bytes));
   const bool is_full = free_bytes < kDiskSpaceMin;
-  // History is dropped for this limit, so two readings must agree.
-  const std::int64_t earlier_limit = std::exchange(last_backend_limit_, space.backend_limit);
-  replica_.quota().set_disk_limit(std::max(earlier_limit, space.backend_limit),
-                                  space.file_system_bytes);
   wal_.set_free_bytes(space.for_wal);
   if (is_full) step_down_.look_at_disk(wal_.waits(), is_full);
   if (is_full == std::exchange(is_full_, is_full)) return;

@@ -36,7 +36,6 @@ class DiskMonitor {
   WalPort& wal_;
   replica::Replica& replica_;
   LeaderStepDown& step_down_;
-  std::int64_t last_backend_limit_ = replica::LimitUse::kUnlimited;
   std::int64_t last_copy_bytes_ = 0;  // belongs to measure()
   bool is_over_quota_ = false;        // likewise; from EDQUOT until member/reserve is whole
   Clock::Steady cautious_until_;      // likewise

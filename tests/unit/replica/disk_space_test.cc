@@ -22,7 +22,10 @@ class MemberOnDisk : public HandMember {
   Quota& quota() { return replica->quota(); }
   void measure(std::uint64_t bytes, std::optional<std::int64_t> backend_bytes = {}) {
     quota().begin_disk_measurement();
-    quota().set_disk_space(bytes, backend_bytes);
+    quota().set_disk({.put_bytes = bytes,
+                      .backend_bytes = backend_bytes,
+                      .limit_bytes = 300'000'000,
+                      .file_system_bytes = 1'000'000'000});
     run();
   }
 
@@ -31,6 +34,7 @@ class MemberOnDisk : public HandMember {
     Options options = HandMember{}.options;
     options.config.quota_bytes = 1'000'000'000;
     options.config.compacts_by_size = compacts_by_size;
+    options.config.space.put_bytes_min = 1;
     return options;
   }
 };
@@ -70,7 +74,7 @@ TEST_CASE("only a measurement that began after a put refuses it, and deletes do 
     member.quota().begin_disk_measurement();
     const auto put = member.put("new", "value");
     const auto removal = member.remove("old");
-    member.quota().set_disk_space(0);
+    member.quota().set_disk({.put_bytes = 0});
     member.run();
     CHECK(removal->error() == "ok");
     CHECK(put->error() == "none yet");
@@ -95,7 +99,6 @@ TEST_CASE("under compaction by size, a put waits for a full disk until the histo
   for (const bool compacts_by_size : {false, true}) {
     CAPTURE(compacts_by_size);
     MemberOnDisk member{compacts_by_size};
-    member.quota().set_disk_limit(300'000'000, 1'000'000'000);
     member.measure(0, -1);
     const auto put = member.put("new", "value");
     member.replica->set_backend_size({.used_bytes = 300'000'000});
@@ -148,7 +151,7 @@ TEST_CASE("a delete is judged by all keys of its range") {
     }
     member.backend.size.used_bytes = 2'000'000;
     member.run();
-    member.quota().set_disk_capacity(3'000'000);
+    member.quota().set_disk({.capacity_bytes = 3'000'000});
     etcdserverpb::DeleteRangeRequest removal;
     removal.set_key("k");
     removal.set_range_end("l");

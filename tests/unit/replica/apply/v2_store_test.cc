@@ -228,7 +228,9 @@ TEST_CASE("from cluster version 3.6 on, a store without keys takes the log's ind
 }
 
 TEST_CASE("with authentication on, v2 leaves as much of the disk as it takes") {
-  HandMember member;
+  HandMember::Options options = HandMember{}.options;
+  options.config.space.put_bytes_min = 1;
+  HandMember member{options};
   member.run();
   etcdserverpb::AuthUserAddRequest root;
   root.set_name("root");
@@ -239,7 +241,7 @@ TEST_CASE("with authentication on, v2 leaves as much of the disk as it takes") {
   (void)member.propose({}, grant);
   const auto response_with_disk_space = [&](const char* key, std::uint64_t space) {
     member.replica->set_backend_size({100'000, 100'000, 60'000, 40'000});
-    member.replica->quota().set_disk_space(space);
+    member.replica->quota().set_disk({.put_bytes = space});
     return response_to(member, set(key, "x"));
   };
   CHECK(response_with_disk_space("/1/a", 90'000) == "set /1/a@4");

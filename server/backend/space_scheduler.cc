@@ -65,7 +65,7 @@ Actions Scheduler::step(const Event& event) {
 
 void Scheduler::check_invariants() const {
   ENSURE(compactions_ >= 0);
-  ENSURE(actions_.slice != Slice::copy || compactions_ == 0);
+  ENSURE(actions_.slice != Slice::copy || compactions_ == 0 || delays_compactions());
   ENSURE(actions_.slice != Slice::copy || is_copying());
   ENSURE(!is_request<Shrinking>() || !is_repack_due_);  // or the request might never end
   ENSURE(!request_ || !queued_ || request_->id < *queued_);
@@ -111,16 +111,15 @@ void Scheduler::on(const CompactionQueued& compaction) {
   if (goal_) goal_->is_copy_cheaper.reset();
   actions_.wants_turn = true;
   if (!compaction.spoils_copy) return;
-  discard_copy();
-  actions_.notes.push_back({Note::Kind::spoiled});
-  if (is_request<Repacking>()) {
-    if (!std::exchange(std::get<Repacking>(request_->stage).has_restarted, true)) return;
-    abandon_repack(Obstacle::compactions);
+  if (!is_copying() || !is_repack_due_ || (request_ && !is_request<Repacking>())) {
+    return spoil_copy();
   }
-  end_repack();
+  std::get<Copying>(copy_).delays_compactions = true;
 }
 
 void Scheduler::on(const Requested& requested) {
+  // The copy keeps the values of the delayed compaction, which this request must remove.
+  if (delays_compactions()) spoil_copy();
   queued_ = requested.id;
   actions_.wants_turn = true;
 }
@@ -134,6 +133,13 @@ void Scheduler::on(const Replaced& replaced) {
 void Scheduler::on(const Turn& facts) {
   if (queued_ && !request_) begin_request(facts);
   review(facts);
+  if (delays_compactions()) {
+    if (!is_disk_low_ && try_copy(facts, Purpose::repack) == Obstacle::none) {
+      added_rows_ = 0;  // or the compaction would begin with a very long slice
+      return;
+    }
+    if (is_copying()) spoil_copy();
+  }
   // A compaction gets at least every second slice.
   if (compactions_ > 0 && last_slice_ != Slice::compact) return compact();
   if (is_request<Ending>()) return run(Slice::truncate);
@@ -398,6 +404,16 @@ void Scheduler::end_repack() {
 void Scheduler::discard_copy() {
   copy_ = NoCopy{};
   actions_.discards_copy = true;
+}
+
+void Scheduler::spoil_copy() {
+  discard_copy();
+  actions_.notes.push_back({Note::Kind::spoiled});
+  if (is_request<Repacking>()) {
+    if (!std::exchange(std::get<Repacking>(request_->stage).has_restarted, true)) return;
+    abandon_repack(Obstacle::compactions);
+  }
+  end_repack();
 }
 
 void Scheduler::lose_copy(Time now, Obstacle obstacle) {

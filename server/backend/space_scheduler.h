@@ -9,6 +9,10 @@
 //   3. The vacuum in place. It needs almost no disk space, and others may have the file open. It
 //      changes no row, so a copy can go on afterwards.
 //
+// A compaction that would spoil the copy of a due repack is the exception. It waits while that copy
+// advances, or scattered updates would let no repack finish. An obstacle, a low disk or a request
+// ends the wait, and the copy is discarded.
+//
 // The copy:
 //
 //    NoCopy --a Turn without an obstacle--> Copying --Installed, or spoiled--> NoCopy
@@ -67,6 +71,7 @@ class Scheduler {
     Duration took{};
     std::int64_t owed_bytes = 0;  // of batches that its slices have yet to make up for
     bool is_held = false;         // by a reader, in its last slice
+    bool delays_compactions = false;
   };
   struct BackingOff {
     Time until;
@@ -114,6 +119,7 @@ class Scheduler {
   void make_repack_due();
   void end_repack();
   void discard_copy();
+  void spoil_copy();
   void lose_copy(Time now, Obstacle obstacle);
   void abandon_repack(Obstacle obstacle);
   void warn(Obstacle obstacle);
@@ -121,6 +127,9 @@ class Scheduler {
 
   [[nodiscard]] std::int64_t surplus_bytes(const replica::BackendSize& size) const;
   [[nodiscard]] bool is_copying() const { return std::holds_alternative<Copying>(copy_); }
+  [[nodiscard]] bool delays_compactions() const {
+    return is_copying() && std::get<Copying>(copy_).delays_compactions;
+  }
   template <class Stage>
   [[nodiscard]] bool is_request() const {
     return request_ && std::holds_alternative<Stage>(request_->stage);

@@ -2,7 +2,9 @@
 // backend's file and the disk are only numbers. Clients write, delete, compact and defragment.
 // Readers come and go, copies fail, and another program fills the disk.
 //
-// Each request must end, and no compaction may starve. The promises of docs/limits.md must hold:
+// Each request must end, and no compaction may starve. A compaction waits only for the copy of a
+// due repack, which must then end, and is lost only to an obstacle or a request. The promises of
+// docs/limits.md must hold:
 //
 //   1. A put that waits for the disk gets its space or a refusal, from the newest measurement.
 //   2. If the store has filled the disk, deleting and compacting bring the puts back.
@@ -43,6 +45,7 @@ constexpr Duration kStepTime = 20ms;
 // Several times what the largest store needs in place, beside compactions.
 constexpr Duration kRequestTimeMax = 10min;
 constexpr Duration kPutWaitMax = 60s;
+constexpr Duration kDelayMax = 30s;  // twice the copy of the largest store
 
 // The backend's file. Its used pages hold live rows, history, rows that a compaction is about to
 // delete, and gaps.
@@ -225,7 +228,11 @@ class Member {
     hits_copy_ = copy_bytes() > 0 && rng_.chance(2, 3);
     const bool spoils = hits_copy_ && file_.doomed > copy_bytes() / 16;
     for (Request& each : requests_) each.spoiled_copies += spoils ? 1 : 0;
+    const bool must_wait = spoils && scheduler_.is_repack_due() && requests_.empty();
+    delayed_since_.reset();
     feed(CompactionQueued{now_, spoils});
+    require(copy_ || !must_wait, "a compaction has cancelled a due repack");
+    if (spoils && copy_) delayed_since_ = now_;
   }
 
   void compact_by_size() {
@@ -268,6 +275,7 @@ class Member {
 
   void tick() {
     if (!has_locking_reader()) file_.held = 0;
+    was_disk_low_ = free_bytes() < space_thresholds::kLowDiskBytes;
     feed(Tick{{now_, false, file_.size(), static_cast<std::uint64_t>(free_bytes())}});
   }
 
@@ -290,7 +298,12 @@ class Member {
       require(!file_.has_worthwhile_gaps(), "a caller may get success while much is left to free");
     }
     if (!actions.slice) return;
-    other_slices_ = actions.slice == Slice::compact ? 0 : other_slices_ + 1;
+    if (delayed_since_) {
+      require(actions.slice == Slice::copy, "a compaction waits for a copy that stands still");
+      require(now_ - *delayed_since_ < kDelayMax, "a repack that delays a compaction does not end");
+      compaction_lag_ = 0;
+    }
+    other_slices_ = actions.slice == Slice::compact || delayed_since_ ? 0 : other_slices_ + 1;
     require(file_.doomed == 0 || other_slices_ <= 1, "a compaction starves");
     if (traces_) trace(*actions.slice);
     feed(carry_out(*actions.slice, actions.amount));
@@ -350,6 +363,7 @@ class Member {
     const std::int64_t old_bytes = file_.size().allocated_bytes;
     file_.gaps = std::min(copy.dropped_bytes, file_.gaps);
     file_.free_pages = file_.held = 0;
+    delayed_since_.reset();
     clean_through_ = copy.clean_through;
     return Installed{old_bytes - file_.used(), copy.dropped_bytes > 0};
   }
@@ -370,6 +384,11 @@ class Member {
     had_gaps_ = file_.has_worthwhile_gaps() || (had_gaps_ && scheduler_.is_repack_due());
     Actions actions = scheduler_.step(event);
     if (actions.discards_copy) copy_.reset();
+    if (!copy_ && std::exchange(delayed_since_, std::nullopt)) {
+      const bool has_reason = !std::holds_alternative<Turn>(event) || has_obstacle() ||
+                              was_disk_low_ || lacks_space_for_copy() || !requests_.empty();
+      require(has_reason, "a repack that delays a compaction is discarded without a reason");
+    }
     wants_turn_ = wants_turn_ || actions.wants_turn;
     for (const Note& note : actions.notes) check(note);
     if (actions.response) check(*actions.response);
@@ -420,6 +439,7 @@ class Member {
   Scheduler scheduler_{now_, rng_.chance(1, 2) ? -1 : disk_bytes_ / 2};
   bool wants_turn_ = false;
   bool had_gaps_ = false;  // worthwhile ones, since the repack became due
+  bool was_disk_low_ = false;
   File file_;
   std::optional<Copy> copy_;
   int clean_through_ = 0;         // as in Copy
@@ -434,6 +454,7 @@ class Member {
   int compactions_ = 0;  // that have ended
   bool has_just_compacted_ = false;
   // Of the compaction under way.
+  std::optional<Time> delayed_since_;  // by a copy
   bool hits_copy_ = false;
   std::int64_t compaction_lag_ = 0;  // the bytes written, less the bytes deleted
   int other_slices_ = 0;             // since its last slice

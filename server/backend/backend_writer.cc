@@ -10,6 +10,7 @@
 #include "common/ensure.h"
 #include "common/fs/descriptor.h"
 #include "common/sys/disk_space.h"
+#include "common/sys/pulse.h"
 #include "server/backend/checkpoint.h"
 #include "server/backend/full_disk.h"
 #include "server/backend/index_rows.h"
@@ -248,7 +249,9 @@ void BackendWriter::preload() {
 
 std::string BackendWriter::load_rows(const std::function<void(mvcc::RowPtr)>& take,
                                      RowNumber first) {
+  Pulse& pulse = Pulse::of_this_thread();
   return read_index_rows(database_, first, [&](mvcc::RowPtr row) {
+    pulse.beat();  // loading a large snapshot is not a stall
     position_.last_row = row->number();
     take(std::move(row));
   });
@@ -363,9 +366,16 @@ std::int64_t BackendWriter::data_pages() {
 }
 
 void BackendWriter::insert(const std::vector<const mvcc::Row*>& rows) {
+  // A large delete has millions of rows in one batch, and a view of each would take much memory.
+  constexpr std::size_t kViewsMax = 4096;
   std::vector<mvcc::StoredRow> stored;
-  stored.reserve(rows.size());
+  stored.reserve(std::min(rows.size(), kViewsMax));
   for (const mvcc::Row* row : rows) {
+    if (stored.size() == kViewsMax) {
+      rows_->insert(stored);
+      stored.clear();
+      Pulse::of_this_thread().beat();
+    }
     stored.push_back({row->fields(), row->key(), row->value()});
   }
   rows_->insert(stored);

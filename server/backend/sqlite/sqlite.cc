@@ -7,6 +7,7 @@
 
 #include "common/byte_order.h"
 #include "common/crc32c.h"
+#include "common/sys/pulse.h"
 #include "server/backend/sqlite/held_files.h"
 #include "server/backend/sqlite/retrying_files.h"
 #include "server/backend/sqlite/scan_files.h"
@@ -293,7 +294,11 @@ std::uint32_t Statement::sum_rows() {
 void copy_database(Database& from, Database& to) {
   sqlite3_backup* const copy = sqlite3_backup_init(to.handle(), "main", from.handle(), "main");
   if (copy == nullptr) to.refuse();
-  const int step = sqlite3_backup_step(copy, -1);
+  constexpr int kPagesPerStep = 4096;  // all steps are one transaction
+  int step = SQLITE_OK;
+  for (; step == SQLITE_OK; Pulse::of_this_thread().beat()) {
+    step = sqlite3_backup_step(copy, kPagesPerStep);
+  }
   if (sqlite3_backup_finish(copy) != SQLITE_OK) to.refuse();
   if (step == SQLITE_DONE) return;
   throw SqliteError{to.path() + ": " + sqlite3_errstr(step), cause_of(step)};

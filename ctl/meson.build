@@ -37,18 +37,33 @@ ctl_dep = declare_dependency(
   dependencies : ctl_command_deps,
 )
 
-# Loading protobuf as a shared library takes a sixth of a short command's time. A package keeps the
-# shared library, for the distribution's security updates. Later archives need other libraries.
+# Loading shared libraries takes most of a short command's time, so the build of scripts/run links
+# the archives that exist. glibc and OpenSSL stay shared. A package keeps all shared libraries, for
+# the distribution's security updates. Archives of later protobufs need other libraries.
 ctl_link_args = []
+ctl_archives = []
 if saves_compile_time and protobuf_dep.version().version_compare('<3.22')
-  protobuf_archive = protobuf_dep.get_variable('libdir', default_value : '') / 'libprotobuf.a'
-  ctl_link_args = import('fs').is_file(protobuf_archive) ? [protobuf_archive] : []
+  ctl_link_args = ['-static-libstdc++', '-static-libgcc']
+  foreach name : [
+    'protobuf', 'absl_strings', 'absl_strings_internal', 'absl_time', 'absl_time_zone',
+    'absl_int128', 'absl_throw_delegate', 'absl_raw_logging_internal', 'absl_base',
+    'absl_spinlock_wait', 'crypt', 'nghttp2', 'sqlite3', 'utf8proc', 'yaml', 'z', 'zstd',
+  ]
+    archive = protobuf_dep.get_variable('libdir', default_value : '') / 'lib' + name + '.a'
+    ctl_link_args += import('fs').is_file(archive) ? [archive] : []
+  endforeach
+  # The shared libfmt would load libstdc++ after all.
+  ctl_archives = static_library(
+    'fmt_library', '../scripts/packaging/static/fmt_library.cc',
+    dependencies : fmt_dep.partial_dependency(compile_args : true, includes : true),
+  )
 endif
 
 quoratectl = executable(
   'quoratectl', 'main.cc',
   include_directories : root_inc,
   link_args : ctl_link_args,
+  link_with : ctl_archives,
   dependencies : [ctl_dep, message_dep],
   install : true,
 )

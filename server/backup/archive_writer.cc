@@ -29,7 +29,7 @@ Status ArchiveWriter::find_end() {
     const auto end = read_segment(*disk_, *last);
     if (!end) return end.error();
     if (!end->last) continue;
-    synced_run_ = run_ = ArchiveRun{last->whole_since, *end->last};
+    synced_run_ = run_ = ArchiveRun{last->whole_since, *end->last, last->number};
     found_start_ = end->start;
     found_time_ = end->exact_time;
     return disk_->sync_dir(archive_);
@@ -53,7 +53,7 @@ Status ArchiveWriter::write(const EncodedBlock& block) {
   ENSURE(file_bytes_ >= kSegmentHeaderBytes);
   if (Status written = file_->write(file_bytes_, block.bytes); !written) return written;
   file_bytes_ += block.bytes.size();
-  run_ = run;
+  run_ = ArchiveRun{run.since, run.end, number_};
   return {};
 }
 

@@ -14,6 +14,7 @@ namespace quorate::backup {
 struct ArchiveRun {
   Index since;
   Index end;
+  std::uint64_t segment = 0;  // the number of the one that has `end`
 };
 
 // Thread: one thread at a time.

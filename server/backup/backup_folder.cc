@@ -134,7 +134,17 @@ Result<fs::path> BackupFolder::publish(const fs::path& part, Clock::Wall time) c
   }
 }
 
-Status BackupFolder::check_archive(const SnapshotInfo& newest) {
+Status BackupFolder::check_archive(const SnapshotInfo& newest, std::uint64_t segment) {
+  const bool is_on_fuse = disk_->is_on_fuse();
+  // A cloud drive bills each call, so there the other snapshots are read only if this one is gone.
+  std::error_code ignored;
+  const bool is_there = is_on_fuse && fs::file_size(newest.path, ignored) == newest.bytes;
+  if (Status found = is_there ? check_place() : check_snapshot_exists(newest); !found) return found;
+  if (!is_on_fuse) return archive_check_.run(*disk_, archive(), newest.point.index);
+  return archive_check_.run_sparingly(*disk_, archive(), newest.point.index, segment);
+}
+
+Status BackupFolder::check_snapshot_exists(const SnapshotInfo& newest) const {
   const auto found = content();
   if (!found) return found.error();
   // Retention keeps another snapshot of the same state instead, if the clock has gone back.
@@ -143,9 +153,7 @@ Status BackupFolder::check_archive(const SnapshotInfo& newest) {
                                     : each.point.index >= newest.point.index;
   });
   if (!is_there) return Error{Code::not_found, newest.path.string() + " was deleted or changed"};
-  return archive_check_.run(
-      *disk_, archive(), newest.point.index,
-      disk_->is_on_fuse() ? ArchiveCheck::Reads::once : ArchiveCheck::Reads::always);
+  return {};
 }
 
 Status BackupFolder::keep_newest(std::size_t count) const {

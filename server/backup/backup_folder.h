@@ -48,12 +48,14 @@ class BackupFolder {
   // Fails unless the path still leads to the opened directory.
   [[nodiscard]] Status check_place() const { return disk_->check(); }
   // Fails unless the `newest` snapshot and all changes behind it are still there.
-  [[nodiscard]] Status check_archive(const SnapshotInfo& newest);
+  // `segment` is the number of the archive's newest one.
+  [[nodiscard]] Status check_archive(const SnapshotInfo& newest, std::uint64_t segment = 0);
 
   // Keeps the snapshots that rotation.h names, and the archive since the oldest of them.
   [[nodiscard]] Status keep_newest(std::size_t count) const;
 
  private:
+  [[nodiscard]] Status check_snapshot_exists(const SnapshotInfo& newest) const;
   [[nodiscard]] Status remove_parts() const;
   [[nodiscard]] Result<std::filesystem::path> publish(const std::filesystem::path& part,
                                                       Clock::Wall time) const;

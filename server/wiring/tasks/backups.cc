@@ -263,13 +263,15 @@ void Backups::tick(replica::Replica& replica) {
 void Backups::check() {
   if (clock_.now() < check_at_) return;
   is_busy_ = true;
-  thread_->post([this, base = archiver_ && archiver_->is_whole() ? newest_ : std::nullopt] {
+  const auto run = archiver_ && archiver_->is_whole() ? archiver_->run() : std::nullopt;
+  thread_->post([this, base = run ? newest_ : std::nullopt, segment = run ? run->segment : 0] {
     ENSURE(folder_.has_value());
-    executor_.post([this, sound = base ? folder_->check_archive(*base) : folder_->check_place()] {
-      is_busy_ = false;
-      check_at_ = clock_.now() + kCheckInterval;
-      if (!sound) close(sound.error());
-    });
+    executor_.post(
+        [this, sound = base ? folder_->check_archive(*base, segment) : folder_->check_place()] {
+          is_busy_ = false;
+          check_at_ = clock_.now() + kCheckInterval;
+          if (!sound) close(sound.error());
+        });
   });
 }
 

@@ -1,11 +1,13 @@
 """--backup-dir on a mounted cloud drive, which uploads a file only after it is closed."""
 
 import os
+import re
 import subprocess
 from pathlib import Path
 
 from support.cases.member_case import MemberCase, main
 from support.ctl import run_ctl
+from support.slow_disk import is_strace_allowed
 from support.waiting import wait_for
 
 RCLONE = os.path.join(os.environ.get("QUORATE_RCLONE", ""), "rclone")
@@ -57,6 +59,37 @@ class CloudDriveTest(MemberCase):
             sizes.add((newest, newest.stat().st_size))
             return sum(path == newest and size > 24 for path, size in sizes) >= 2
         wait_for("one file gets several empty blocks", has_grown, pause=0.3)
+
+    def test_the_check_of_an_idle_member_does_not_grow_with_the_archive(self):
+        if not is_strace_allowed():
+            self.skipTest("needs strace")
+        self.mount()
+        member = self.single(f"--backup-dir={self.path('drive')}", "--backup-continuous")
+        member.await_line("made a backup")
+        for number in range(8):  # each start begins a file
+            member.put("colour", str(number))
+            member.stop()
+            member.start()
+        files = sorted(Path(self.path("drive")).glob("archive-*/*.changes"))
+        self.assertGreaterEqual(len(files), 8)
+        thread = wait_for("the thread runs", lambda: next(
+            (each.parent.name for each in Path(f"/proc/{member.process.pid}/task").glob("*/comm")
+             if each.read_text().strip().endswith("backup")), None))
+        trace = Path(self.path("trace"))
+        trace.touch()
+        tracer = subprocess.Popen(["strace", "-q", "-o", trace, "-p", thread])
+        self.addCleanup(tracer.wait)
+        self.addCleanup(tracer.terminate)
+        # Each check begins with statfs. The first check after a start lists the archive.
+        wait_for("a later check is over", lambda: trace.read_text().count("statfs(") >= 3,
+                 seconds=120, pause=0.3)
+        check = trace.read_text().split("statfs(")[-2]
+        self.assertIn(len(set(re.findall(r"\d+\.changes", check))), range(1, 5), check)
+        self.assertNotIn("getdents", check)
+        self.assertNotIn('"level":"error"', member.log())
+        for file in files[:-1]:
+            file.unlink()
+        member.await_line("lacks changes after the newest snapshot")
 
 
 if __name__ == "__main__":

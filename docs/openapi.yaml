@@ -197,7 +197,7 @@ paths:
     get:
       operationId: snapshot
       summary: Download a snapshot of the whole store
-      description: With authentication, this needs the root role.
+      description: With authentication, this needs the root role, or a user in --backup-users.
       parameters:
         - $ref: "#/components/parameters/serializable"
       responses:

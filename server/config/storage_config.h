@@ -54,6 +54,7 @@ struct BackupConfig {
   std::vector<std::string> recipients;  // public keys of age, or files with them
   std::chrono::nanoseconds age_max{0};  // of a snapshot in the bucket; 0: no limit
   std::uint64_t spool_bytes = std::uint64_t{512} << 20;
+  std::vector<std::string> users;        // v3 users who may save a snapshot without the root role
   std::uint64_t unsynced_bytes_max = 0;  // no flag: load() takes it from Budgets::archive
 
   [[nodiscard]] bool has_place() const { return !dir.empty() || !url.empty(); }

@@ -179,6 +179,7 @@ v3::Services Frontend::make_services(Cluster& cluster) {
                      .slow_request = config.checks.warning_unary_request_duration,
                      .response_timeout = listeners_.limits.response_timeout},
           .has_certificate_users = config.client_tls.client_cert_auth,
+          .backup_users = config.backup.users,
           .log = runtime_.log,
           .phase = v3::Phase::starting,
           .v2_users = {[this] { return v2::has_authentication(v2_context_); },

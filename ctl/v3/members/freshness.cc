@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <list>
+#include <utility>
 
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "common/text/version_number.h"
 #include "ctl/v3/client/http_get.h"
 
 namespace quorate::ctl::v3 {
@@ -73,17 +75,29 @@ class FreshnessProbe {
     options_.is_patient = !status || !status->islearner();
     const EventLoop::Instant deadline = std::chrono::steady_clock::now() + timeout_;
     options_.deadline = deadline;
+    const auto version = parse_version_number<int>(status ? status->version() : "");
+    if (version && std::pair{version->major, version->minor} >= std::pair{3, 5}) {
+      pb::MemberListRequest request;
+      request.set_linearizable(true);
+      return read(rpc::kMemberList, request, deadline);
+    }
     pb::RangeRequest request;
     request.set_key("health");
     request.set_count_only(true);
-    call_ = client_.start(rpc::kRange, request, options_,
-                          [this, deadline](const Result<pb::RangeResponse>& read) {
-                            if (found_.status && client::is(read.error(), client::kNotForLearner)) {
-                              return ask_health(deadline, read.error());
-                            }
-                            if (!read) return fail(read.error());
-                            found_.read = Status{};
-                          });
+    read(rpc::kRange, request, deadline);
+  }
+
+  template <class Request, class Response>
+  void read(rpc::Method<Request, Response> method, const Request& request,
+            EventLoop::Instant deadline) {
+    call_ = client_.start(method, request, options_, [this, deadline](const Result<Response>& got) {
+      if (found_.status && client::is(got.error(), client::kNotForLearner)) {
+        return ask_health(deadline, got.error());
+      }
+      const bool is_denied = found_.status && client::is(got.error(), client::kPermissionDenied);
+      if (!got && !is_denied) return fail(got.error());
+      found_.read = Status{};
+    });
   }
 
   // /health fails at once during an election, so it is asked again.

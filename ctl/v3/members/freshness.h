@@ -1,7 +1,10 @@
 // Finds out whether a member is current: it has every write that was acknowledged before now.
 //
 // A linearizable read proves that. A status cannot: a member that has just been cut off still names
-// its leader. The read needs no permission that a snapshot does not need.
+// its leader. A user of --backup-users may have no permission for keys. So the read is that of the
+// member list, which every user may see. etcd 3.4 has no linearizable member list, so there it is
+// the read of a key. A member checks permissions only after its read index, so a denial is proof
+// too.
 //
 // A learner refuses that read, and the learners of etcd do not tell where the voters are. But a
 // learner's /health makes the same read: it passes only once the learner has applied what the

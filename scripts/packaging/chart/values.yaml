@@ -70,6 +70,7 @@ backup:
   interval: 24h
   keep: 7
   recipients: []  # age public keys, to encrypt the backups
+  users: []  # v3 users who may run `snapshot save` without the root role; needs no url
 
 # With replicaCount=0, a Job restores a backup into the first member's PVC.
 restore:

@@ -260,6 +260,10 @@ Flags storage_flags(Config& c) {
        g},
       {"backup-spool-bytes", &c.backup.spool_bytes,
        "Disk space for changes not yet uploaded to --backup-url.", g},
+      {"backup-users", StringList{&c.backup.users},
+       "v3 users who may save a snapshot without the root role. A snapshot reveals all keys and "
+       "password hashes. Give all members the same list.",
+       g},
       renamed("experimental-compaction-batch-limit",
               {"compaction-batch-limit", &c.compaction.batch_limit,
                "Revisions deleted in each compaction batch; 0 means 1000.", g}),

@@ -120,7 +120,8 @@ class SnapshotDownload final : public Operation {
 
   void report(const Error& error) override {
     if (error != etcd_error::kPermissionDenied()) return Operation::report(error);
-    response_.refuse({403, "permission denied: a snapshot needs the root role"});
+    response_.refuse(
+        {403, "permission denied: a snapshot needs the root role, or a user in --backup-users"});
   }
 
   std::string authorization_;

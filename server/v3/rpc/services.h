@@ -76,7 +76,8 @@ struct Services {
   auth::PasswordChecker& passwords;
   http::ResponseBudget& budget;
   ServiceLimits limits;
-  bool has_certificate_users = false;  // --client-cert-auth: certificates name users
+  bool has_certificate_users = false;       // --client-cert-auth: certificates name users
+  std::vector<std::string> backup_users{};  // they may save a snapshot without the root role
   LastingCalls lasting{};
   std::vector<SnapshotResponder*> snapshots{};  // being sent to clients
   Log log{};

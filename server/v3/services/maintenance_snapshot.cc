@@ -29,6 +29,17 @@ constexpr std::size_t kBlobBytes = 32 * 1024;
 // turn of that loop. Therefore the backlog grows with the last wait, up to this size.
 constexpr std::size_t kUnsentBytesMax = std::size_t{2} << 20;
 
+// Only a user that exists is denied; an unknown name gets another error. A snapshot proposes
+// nothing, so a flag of this member may decide.
+auto may_save(const Services& services) {
+  return [&users = services.backup_users](const auth::Authorizer& may, const auth::Identity& who) {
+    const Status is_root = may.may(who, auth::Action::snapshot);
+    const bool is_named = is_root.error() == etcd_error::kPermissionDenied() &&
+                          std::ranges::count(users, who.username) > 0;
+    return is_named ? Status{} : is_root;
+  };
+}
+
 }  // namespace
 
 // Keeps itself alive until the last chunk is sent or the client is gone.
@@ -62,8 +73,7 @@ class SnapshotResponder final : public net::Counted<SnapshotResponder> {
 
  private:
   void check_again() {
-    const Status permitted = caller_.check(
-        [](const auto& may, const auto& who) { return may.may(who, auth::Action::snapshot); });
+    const Status permitted = caller_.check(may_save(services_));
     if (!permitted) return call_->end(permitted.error());
     if (!has_only_v2_authentication(services_)) return;
     services_.v2_users.check_root(call_->context().token, call_->context().common_name,
@@ -143,7 +153,8 @@ class SnapshotResponder final : public net::Counted<SnapshotResponder> {
 void maintenance_snapshot(Services& services, const CallPtr& call, std::string_view message) {
   etcdserverpb::SnapshotRequest request;
   if (!parse_or_fail(message, *call, request)) return;
-  if (!permit(services, *call, auth::Action::snapshot)) return;
+  const Status permitted = check_caller(services, *call, may_save(services));
+  if (!permitted) return call->fail(permitted.error());
   require_v2_root(services, call, [&services, call] {
     if (services.snapshots.size() >= kSnapshotsMax) {
       const auto stalled = std::ranges::find_if(services.snapshots, &SnapshotResponder::gives_way);

@@ -91,6 +91,11 @@ class Chart(unittest.TestCase):
         self.assertEqual((PACKAGING / "statefulset.yaml").read_text(), made,
                          "statefulset.yaml is stale; manifest.sh says how to renew it")
 
+    def test_backup_users_need_no_bucket(self):
+        args = self.member(self.render({"backup": {"users": ["cron", "velero"]}}))["args"]
+        self.assertEqual([each for each in args if "backup" in each],
+                         ["--backup-users=cron,velero"])
+
     def compaction_flags(self, **values):
         return " ".join(each.removeprefix("--auto-compaction-")
                         for each in self.member(self.render(values))["args"] if "compact" in each)

@@ -55,6 +55,9 @@ same for three members and more, so scaling restarts no pod.
 --peer-trusted-ca-file=/run/secrets/peer-tls/ca.crt
 {{- end }}
 {{- with .Values.backup }}
+{{- with .users }}
+--backup-users={{ join "," . }}
+{{- end }}
 {{- if .url }}
 --backup-url={{ .url }}
 --backup-continuous={{ .continuous }}

@@ -5,6 +5,7 @@ ctl_shell_lib = static_library(
   'io/child.cc',
   'command.cc',
   'completion.cc',
+  'dated_name.cc',
   'io/descendants.cc',
   'io/descriptor_stream.cc',
   'discovery.cc',

@@ -48,14 +48,6 @@ bool leads_to(int descriptor, const struct stat& file) {
          other.st_dev == file.st_dev && other.st_ino == file.st_ino;
 }
 
-// A writer locks its file before the first write, so an unlocked file with content is abandoned.
-void remove_if_abandoned(const std::filesystem::path& part) {
-  const Descriptor file = Descriptor::open(part, O_RDWR | O_NOFOLLOW | O_NONBLOCK);
-  if (!file.is_open()) return;
-  const bool is_written = ::lseek(file.get(), 0, SEEK_END) > 0;
-  if (is_written && ::flock(file.get(), LOCK_EX | LOCK_NB) == 0) ::unlink(part.c_str());
-}
-
 void remove_abandoned_parts(const std::filesystem::path& path) {
   const std::string begin = path.filename().string() + '.';
   const std::size_t size = begin.size() - 1 + kRandomPlace.size() + kPartEnding.size();
@@ -63,8 +55,7 @@ void remove_abandoned_parts(const std::filesystem::path& path) {
   std::filesystem::directory_iterator it{path.has_parent_path() ? path.parent_path() : ".", error};
   for (; !error && it != std::filesystem::directory_iterator{}; it.increment(error)) {
     const std::string name = it->path().filename().string();
-    if (name.size() != size || !name.starts_with(begin) || !name.ends_with(kPartEnding)) continue;
-    remove_if_abandoned(it->path());
+    if (name.size() == size && name.starts_with(begin)) PartFile::remove_if_abandoned(it->path());
   }
 }
 
@@ -116,6 +107,15 @@ bool PartFile::is_standard_output(const std::string& name) {
   struct stat file {};
   return name == "-" || name == "/dev/stdout" ||
          (::stat(name.c_str(), &file) == 0 && leads_to(STDOUT_FILENO, file));
+}
+
+// A writer locks its file before the first write, so an unlocked file with content is abandoned.
+void PartFile::remove_if_abandoned(const std::string& path) {
+  if (!path.ends_with(kPartEnding)) return;
+  const Descriptor file = Descriptor::open(path, O_RDWR | O_NOFOLLOW | O_NONBLOCK);
+  if (!file.is_open()) return;
+  const bool is_written = ::lseek(file.get(), 0, SEEK_END) > 0;
+  if (is_written && ::flock(file.get(), LOCK_EX | LOCK_NB) == 0) ::unlink(path.c_str());
 }
 
 Result<PartFile> PartFile::open_standard_output() {

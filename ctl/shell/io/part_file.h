@@ -31,6 +31,9 @@ class PartFile {
   // True for "-", and for other names of the same pipe or file, such as /dev/stdout.
   [[nodiscard]] static bool is_standard_output(const std::string& name);
 
+  // Deletes the file if it is the part file of a killed writer. For names that never recur.
+  static void remove_if_abandoned(const std::string& path);
+
   // False for a device, a pipe and standard output.
   [[nodiscard]] bool is_renamed() const { return part_ != path_; }
 

@@ -126,7 +126,9 @@ void warn_of_misleading_name(const std::string& target, const Packing& packing, 
 
 // The first line stays etcdctl's.
 Failure with_needed_role(Failure failure) {
-  if (client::is_denial(failure.text)) failure.after += "A snapshot needs the root role.\n";
+  if (client::is_denial(failure.text)) {
+    failure.after += "A snapshot needs the root role, or a user in the member's --backup-users.\n";
+  }
   return failure;
 }
 
@@ -161,6 +163,9 @@ class Download {
   explicit Download(std::ostream& err) : progress_{"saving", Unit::bytes, err} {}
 
   [[nodiscard]] SnapshotTarget& target() { return target_; }
+  Status begin(SnapshotTarget::Data data, std::optional<SavedState> state) {
+    return written_ = target_.begin(data, state);
+  }
   Status take(const std::string& bytes);
   // Call after the last message. Checks that the snapshot is complete and intact.
   Status finish();
@@ -226,7 +231,8 @@ Status Download::finish() {
 // One run of the command, with all its transfers.
 class SaveJob {
  public:
-  SaveJob(Context& context, std::string target, Packing packing);
+  enum class Name : bool { has_time, has_state };  // in a folder; --keep needs the state
+  SaveJob(Context& context, std::string target, Packing packing, Name name);
 
   Outcome<> open();
   // These require open(). A single member is saved even if it is stale, which rescues a cluster.
@@ -236,7 +242,9 @@ class SaveJob {
   [[nodiscard]] Download& download() { return *download_; }
 
  private:
-  Outcome<> transfer(Client& client, const std::function<void()>& prepare = {});
+  using Data = SnapshotTarget::Data;
+  Outcome<> transfer(Client& client, const std::function<Data()>& probe = {});
+  Outcome<> begin(Client& client, Data data);
   Outcome<> fetch(Client& client);
   [[nodiscard]] bool may_try_another(const Failure& failure) const;
   [[nodiscard]] bool is_stopped() const;
@@ -245,6 +253,7 @@ class SaveJob {
   Context& context_;
   const std::string target_;
   const Packing packing_;
+  const Name name_;
   Deadline deadline_;  // of all transfers together
   std::optional<StopSignals> signals_;
   std::optional<Interruption> interruption_;
@@ -254,8 +263,8 @@ class SaveJob {
 // Signals are caught before the unfinished file exists. A pipe needs no cleanup, and it may block,
 // so there they keep their default action. An upload waits outside the loop, and must see a signal
 // there.
-SaveJob::SaveJob(Context& context, std::string target, Packing packing)
-    : context_{context}, target_{std::move(target)}, packing_{std::move(packing)} {
+SaveJob::SaveJob(Context& context, std::string target, Packing packing, Name name)
+    : context_{context}, target_{std::move(target)}, packing_{std::move(packing)}, name_{name} {
   if (s3::is_url(target_)) {
     interruption_.emplace();
   } else if (!is_stream(target_)) {
@@ -290,7 +299,7 @@ Outcome<> SaveJob::save_only(Client& client, Staleness staleness) {
                              needs_current ? Election::awaited : Election::not_awaited);
     // The transfer does not wait for a connection a second time.
     if (!member.is_connected && context_.has_deadline_flag()) deadline_ = reached_by;
-    if (needs_current && !member.is_current()) download_->target().mark_stale();
+    return needs_current && !member.is_current() ? Data::stale : Data::current;
   });
   if (!saved || member.is_current()) return saved;
   const std::string text =
@@ -303,9 +312,9 @@ Outcome<> SaveJob::save_only(Client& client, Staleness staleness) {
   return Failure{
       kExitStale, text,
       fmt::format(
-          "It was written to {}. {} To accept a stale one, add --consistency=s.\n",
+          "It was written to {}. {}{}\n",
           PartFile::is_standard_output(target_) ? "standard output" : download_->target().name(),
-          kAdvice)};
+          kAdvice, name_ == Name::has_state ? "" : " To accept a stale one, add --consistency=s.")};
 }
 
 // A transfer may break after hours, so the remaining members are probed again.
@@ -324,7 +333,7 @@ Outcome<> SaveJob::save_any(ClientConfig config) {
       if (member.is_current()) continue;
       err << "Skipping " << member.endpoint << ": " << member.problem() << '\n';
     }
-    if (!are_notes_muted(err)) err << "Saving the snapshot of " << *endpoint << '\n';
+    if (wants_notes(err)) err << "Saving the snapshot of " << *endpoint << '\n';
     const auto client = Client::make(context_.loop(), config.for_member(*endpoint), err);
     auto saved = client ? transfer(**client) : Outcome<>{client.error()};
     std::erase(config.endpoints, *endpoint);
@@ -342,13 +351,13 @@ bool SaveJob::may_try_another(const Failure& failure) const {
          (!deadline_ || std::chrono::steady_clock::now() < *deadline_);
 }
 
-// `prepare` may use the client. Its wait for a connection counts towards that of the transfer.
-Outcome<> SaveJob::transfer(Client& client, const std::function<void()>& prepare) {
+// `probe` may use the client. Its wait for a connection counts towards that of the transfer.
+Outcome<> SaveJob::transfer(Client& client, const std::function<Data()>& probe) {
   const ConnectionWatch watch{client, context_.flags().command_timeout};
   const auto is_unreachable = [&] { return watch.has_given_up() && !context_.has_deadline_flag(); };
   client.interrupt_when([&] { return is_stopped() || is_unreachable(); });
-  if (prepare) prepare();
-  auto fetched = fetch(client);
+  auto fetched = begin(client, probe ? probe() : Data::current);
+  if (fetched) fetched = fetch(client);
   client.interrupt_when(nullptr);
   download_->clear_progress();
   exit_if_stopped();
@@ -360,6 +369,19 @@ Outcome<> SaveJob::transfer(Client& client, const std::function<void()>& prepare
   }
   if (!fetched) return fetched;
   if (const Status done = download_->finish(); !done) return save_failure(done.error().message);
+  return {};
+}
+
+// The probe's status is too early for the name: the member may have caught up only afterwards.
+Outcome<> SaveJob::begin(Client& client, Data data) {
+  std::optional<SavedState> state;
+  if (name_ == Name::has_state && data == Data::current) {
+    const auto status = client.call(rpc::kStatus, pb::StatusRequest{}, context_.deadline());
+    if (!status) return save_failure(error_text(status.error()));
+    state = SavedState{status->header().cluster_id(), status->header().revision()};
+  }
+  const Status begun = download_->begin(data, state);
+  if (!begun) return save_failure(begun.error().message);
   return {};
 }
 
@@ -386,18 +408,30 @@ class SnapshotSave final : public ClientCommand {
              .description =
                  "Saves a snapshot of one member's database to a file. The file appears "
                  "only when it is complete\n"
-                 "and on disk. The name - means standard output. An s3:// URL names an "
-                 "object, or a\n"
-                 "folder if it ends with a slash; the AWS_* variables give the endpoint "
-                 "and the access keys.\n"
+                 "and on disk. The name - means standard output. In a directory or a bucket's "
+                 "folder, written\n"
+                 "with a final slash, the file is named after the time.\n"
+                 "\n"
+                 "An s3:// URL names an object or a folder; the AWS_* variables give the endpoint "
+                 "and the access\n"
+                 "keys. A directory must exist.\n"
+                 "\n"
+                 "With --keep, the name also holds the cluster's ID and the revision, and only "
+                 "such "
+                 "files count or\n"
+                 "are deleted. If one has another ID or a higher revision, the command saves, "
+                 "deletes nothing, and\n"
+                 "exits with 1.\n"
                  "\n"
                  "With several endpoints, the snapshot comes from the first that has "
                  "every acknowledged write.\n"
                  "If the only endpoint cannot prove that, the exit status is 10. Its "
                  "snapshot then\n"
-                 "replaces no backup: if <filename> exists, it goes to <filename>.stale.",
+                 "replaces no backup: in a folder, or if <filename> exists, its name ends in "
+                 ".stale.",
              .examples = "  quoratectl snapshot save backup.db\n"
                          "  quoratectl snapshot save --compress backup.db.zst\n"
+                         "  quoratectl snapshot save /backups/ --keep 14 --compress\n"
                          "  quoratectl snapshot save s3://backups/manual/ --recipients public.txt\n"
                          "  quoratectl --endpoints=10.0.0.1:2379 snapshot save backup.db",
              .group = Group::none,
@@ -406,6 +440,8 @@ class SnapshotSave final : public ClientCommand {
     flags().add("consistency", consistency_,
                 "l (linearizable: confirmed by a quorum) or s (serializable: a stale snapshot of "
                 "the only endpoint counts as a success)");
+    flags().add("keep", keep_,
+                "After saving into a folder, delete the oldest snapshots so that this many remain");
     flags().add("recipients", recipients_,
                 "Compress and encrypt the snapshot; each item is an age public key, or a file of "
                 "such keys");
@@ -415,9 +451,11 @@ class SnapshotSave final : public ClientCommand {
 
  private:
   [[nodiscard]] Outcome<Packing> packing();
+  [[nodiscard]] Outcome<> check_keep(const std::string& target, Staleness staleness);
 
   bool compresses_ = false;
   std::string consistency_ = "l";
+  std::int64_t keep_ = 0;  // 0: delete nothing
   std::vector<std::string> recipients_;
 };
 
@@ -431,10 +469,24 @@ Outcome<Packing> SnapshotSave::packing() {
   return Packing{compresses_, std::move(*recipients)};
 }
 
+Outcome<> SnapshotSave::check_keep(const std::string& target, Staleness staleness) {
+  if (!flags().find("keep")->was_given) return {};
+  if (keep_ < 1) return bad_args("--keep must be at least 1. To delete nothing, omit it");
+  if (!target.ends_with('/')) {
+    return bad_args("--keep needs a folder: end its name with a slash, as in /backups/");
+  }
+  if (staleness == Staleness::is_accepted) {
+    return bad_args("--keep must not replace backups by a stale snapshot: omit --consistency=s");
+  }
+  return {};
+}
+
 Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& args) {
   if (args.size() != 1) return wrong_args();
   const auto accepts_stale = is_serializable(consistency_);
   if (!accepts_stale) return accepts_stale.error();
+  const Staleness staleness = *accepts_stale ? Staleness::is_accepted : Staleness::fails;
+  if (auto checked = check_keep(args[0], staleness); !checked) return checked;
   const auto packed = packing();
   if (!packed) return packed.error();
   const bool is_plain = packed->recipients.empty();
@@ -451,24 +503,26 @@ Outcome<> SnapshotSave::run(Context& context, const std::vector<std::string>& ar
     if (!client) return client.error();
     only = std::move(*client);
   }
-  SaveJob job{context, args[0], *packed};
+  SaveJob job{context, args[0], *packed,
+              keep_ > 0 ? SaveJob::Name::has_state : SaveJob::Name::has_time};
   if (auto opened = job.open(); !opened) return opened;
   if (is_plain) {
     if (auto checked = check_plain_object(job.download().target(), context.err()); !checked) {
       return checked;
     }
   }
-  const Staleness staleness = *accepts_stale ? Staleness::is_accepted : Staleness::fails;
   const auto saved = only ? job.save_only(*only, staleness) : job.save_any(*config);
   if (!saved) return with_needed_role(saved.error());
   if (is_piped) return {};
-  if (job.download().target().name() == args[0]) {  // not a folder of a bucket
-    warn_of_misleading_name(args[0], *packed, context.err());
-  }
-  context.out() << "Snapshot saved at " << job.download().target().name() << '\n';
+  SnapshotTarget& target = job.download().target();
+  if (!target.is_folder()) warn_of_misleading_name(args[0], *packed, context.err());
+  context.out() << "Snapshot saved at " << target.name() << '\n';
   if (!job.download().server_version().empty()) {
     context.out() << "Server version " << job.download().server_version() << '\n';
   }
+  if (keep_ == 0) return {};
+  const Status kept = target.keep_newest(static_cast<std::uint64_t>(keep_), context.out());
+  if (!kept) return Failure{kExitError, kept.error().message};
   return {};
 }
 

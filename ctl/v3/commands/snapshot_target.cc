@@ -1,12 +1,20 @@
 #include "ctl/v3/commands/snapshot_target.h"
 
 #include <algorithm>
+#include <cerrno>
+#include <chrono>
 #include <ctime>
+#include <filesystem>
+#include <ostream>
+#include <thread>
+#include <tuple>
 #include <utility>
 
-#include <fmt/chrono.h>
+#include <fmt/format.h>
 
+#include "common/fs/posix_disk.h"
 #include "common/s3/location.h"
+#include "common/text/go_text.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -20,13 +28,16 @@ Status SnapshotTarget::open(const std::string& argument, Packing packing,
   name_ = argument;
   if (s3::is_url(argument)) {
     if (Status opened = open_object(packing, std::move(is_cancelled)); !opened) return opened;
-  } else {
-    auto file = PartFile::create(argument);
-    if (!file) return file.error();
-    file_.emplace(std::move(*file));
+  } else if (Status opened = argument.ends_with('/') ? open_directory() : create(argument);
+             !opened) {
+    return opened;
   }
   if (packing.compresses || !packing.recipients.empty()) {
     packer_.emplace(packing.recipients, [this](std::string_view bytes) { return write(bytes); });
+  }
+  if (dated_) {
+    dated_->ending = fmt::format(".db{}", packer_ ? pack::packed_ending(packing.recipients) : "");
+    name_ = place_ + dated_->text();
   }
   return {};
 }
@@ -37,16 +48,60 @@ Status SnapshotTarget::open_object(Packing& packing, std::function<bool()> is_ca
   client_.emplace(location->bucket, s3::Options{.is_cancelled = std::move(is_cancelled)});
   const auto is_folder = client_->is_folder(*location);
   if (!is_folder) return named(is_folder.error());
-  if (*is_folder || name_.ends_with('/')) {
-    packing.compresses = true;
-    location = location->below(fmt::format("snapshot-{:%Y%m%dT%H%M%SZ}.db{}",
-                                           fmt::gmtime(std::time(nullptr)),
-                                           pack::packed_ending(packing.recipients)));
+  if (!*is_folder && !name_.ends_with('/')) {
+    name_ = location->url();
+    folder_ = location->key.substr(0, location->key.rfind('/') + 1);
+    key_ = location->key;
+    upload_.emplace(*client_, key_);
+    return {};
   }
-  name_ = location->url();
-  folder_ = location->key.substr(0, location->key.rfind('/') + 1);
-  key_ = location->key;
-  upload_.emplace(*client_, key_);
+  packing.compresses = true;
+  place_ = location->url() + '/';
+  folder_ = location->prefix();
+  dated_ = DatedName{std::time(nullptr)};
+  // Only --keep needs the right to list, so a failure does not stop the save.
+  listed_ =
+      named(client_->list({.prefix = folder_ + std::string{kDatedNameBegin}, .is_shallow = true},
+                          [&](const s3::Page& page) {
+                            for (const s3::Object& each : page.objects) {
+                              if (each.key.starts_with(folder_))
+                                note_earlier(each.key.substr(folder_.size()));
+                            }
+                            return true;
+                          }));
+  return {};
+}
+
+// The directory is never created: if its disk is not mounted, the save must not fill another one.
+Status SnapshotTarget::open_directory() {
+  place_ = name_;
+  if (std::error_code error; !std::filesystem::is_directory(place_, error)) {
+    return Error{Code::not_found,
+                 fmt::format("cannot save into {}: {}. Create the directory, or mount its disk",
+                             place_, go_errno(error ? error.value() : ENOENT))};
+  }
+  dated_ = DatedName{std::time(nullptr)};
+  const auto items = PosixDisk{}.list(place_);
+  if (!items) {
+    listed_ = items.error();
+    return {};
+  }
+  for (const DirItem& item : *items) {
+    if (!item.is_file || !item.name.starts_with(kDatedNameBegin)) continue;
+    PartFile::remove_if_abandoned(place_ + item.name);
+    note_earlier(item.name);
+  }
+  return {};
+}
+
+void SnapshotTarget::note_earlier(const std::string& name) {
+  if (auto dated = parse_dated_name(name)) earlier_.push_back(std::move(*dated));
+}
+
+Status SnapshotTarget::create(const std::string& name) {
+  auto file = PartFile::create(name);
+  if (!file) return file.error();
+  file_.emplace(std::move(*file));
   return {};
 }
 
@@ -61,10 +116,10 @@ SnapshotTarget::Neighbours SnapshotTarget::neighbours() {
        ++at) {
     (void)client_->list({.prefix = folders[at], .is_shallow = true}, [&](const s3::Page& page) {
       for (const s3::Object& each : page.objects) {
-        if (each.key.ends_with(".age")) {
+        if (each.key.ends_with(".age") || each.key.ends_with(".age.stale")) {
           found.has_encrypted = true;
-        } else if (each.key.find(".db", folders[at].size()) != std::string::npos) {
-          found.has_plain = true;
+        } else if (each.bytes > 0) {
+          found.has_plain = true;  // a snapshot may have any name
         }
       }
       for (const std::string& each : page.folders) {
@@ -74,6 +129,23 @@ SnapshotTarget::Neighbours SnapshotTarget::neighbours() {
     });
   }
   return found;
+}
+
+Status SnapshotTarget::begin(Data data, std::optional<SavedState> state) {
+  if (!dated_) {
+    if (data == Data::stale) mark_stale();
+    return {};
+  }
+  // A name has only seconds, and a save must not replace the one just before it.
+  while (std::ranges::count(earlier_, dated_->time = std::time(nullptr), &DatedName::time) > 0) {
+    std::this_thread::sleep_for(std::chrono::milliseconds{50});
+  }
+  dated_->state = state;
+  const std::string name = dated_->text() + (data == Data::stale ? kStaleSuffix : "");
+  name_ = place_ + name;
+  if (!client_) return create(name_);
+  upload_.emplace(*client_, folder_ + name);
+  return {};
 }
 
 // An upload needs its key from the start. If the listing fails, the object may exist.
@@ -112,6 +184,48 @@ Status SnapshotTarget::finish() {
     }
   }
   return file_ ? file_->finish() : named(upload_->finish());
+}
+
+// Within one cluster, the revisions give the order even if a clock was wrong.
+Status SnapshotTarget::keep_newest(std::uint64_t count, std::ostream& out) {
+  const auto refusal = [](const std::string& why) {
+    return Error{Code::failed_precondition, "no old snapshot was deleted: " + why};
+  };
+  if (!listed_) return refusal(listed_.error().message);
+  ENSURE(dated_ && dated_->state);
+  const SavedState now = *dated_->state;
+  std::vector<std::tuple<std::int64_t, std::time_t, std::string>> counted;
+  for (const DatedName& each : earlier_) {
+    if (!each.state) continue;
+    const bool is_foreign = each.state->cluster != now.cluster;
+    if (is_foreign || each.state->revision > now.revision) {
+      return refusal(fmt::format(
+          "{}{} {}. If the cluster has lost its data, restore it. After a restore, move the "
+          "earlier "
+          "files away. Give each cluster its own folder",
+          place_, each.text(),
+          is_foreign ? "has another cluster ID" : "has a higher revision than the cluster"));
+    }
+    counted.emplace_back(each.state->revision, each.time, each.text());
+  }
+  std::ranges::sort(counted);
+  for (std::size_t at = 0; counted.size() - at >= count; ++at) {
+    const std::string& name = std::get<std::string>(counted[at]);
+    if (const Status removed = remove(name); !removed) {
+      return Error{removed.error().code,
+                   "cannot delete " + place_ + name + ": " + removed.error().message};
+    }
+    out << "Deleted " << place_ << name << '\n';
+  }
+  return {};
+}
+
+// Another run may have deleted the file already.
+Status SnapshotTarget::remove(const std::string& name) {
+  if (client_) return client_->remove(folder_ + name);
+  std::error_code error;
+  std::filesystem::remove(place_ + name, error);
+  return error ? Error{Code::unavailable, go_errno(error.value())} : Status{};
 }
 
 }  // namespace quorate::ctl::v3

@@ -1,8 +1,10 @@
-// The destination of `snapshot save`: a file, a pipe or an object, plain or packed.
+// The destination of `snapshot save`: a file, a pipe or an object, plain or packed. In a folder, on
+// a disk or in a bucket, the snapshot gets a dated name.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <iosfwd>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,6 +12,7 @@
 
 #include "common/pack/packer.h"
 #include "common/s3/upload.h"
+#include "ctl/shell/dated_name.h"
 #include "ctl/shell/io/part_file.h"
 
 namespace quorate::ctl::v3 {
@@ -22,9 +25,10 @@ struct Packing {
 // A file or an object appears only with finish().
 class SnapshotTarget {
  public:
-  // In a folder of a bucket, the snapshot is compressed and named after the time. Call only once.
+  // In a folder of a bucket, the snapshot is always compressed. Call only once.
   Status open(const std::string& argument, Packing packing, std::function<bool()> is_cancelled);
 
+  [[nodiscard]] bool is_folder() const { return dated_.has_value(); }
   [[nodiscard]] const std::string& name() const { return name_; }
   // The kinds of backups in the folder of an object; none for a file. Asks the store.
   struct Neighbours {
@@ -32,20 +36,37 @@ class SnapshotTarget {
     bool has_plain = false;
   };
   [[nodiscard]] Neighbours neighbours();
-  // Call before append(). A file or an object that has the name then stays, and name() becomes
-  // NAME.stale, at the latest in finish().
-  void mark_stale();
+  // Call before append(), and again if the transfer fails without one. In a folder, this chooses
+  // the name, which holds `state`. A stale snapshot becomes NAME.stale, at the latest in finish(),
+  // if it is in a folder or its name is taken.
+  enum class Data : bool { current, stale };
+  Status begin(Data data, std::optional<SavedState> state);
   Status append(std::string_view bytes, std::uint64_t whole_bytes);
   Status finish();
+  // Deletes the oldest files with a state in their names, so that `count` remain with the new one.
+  // Names each on `out`. Requires: begin() had a state, and finish() has succeeded.
+  Status keep_newest(std::uint64_t count, std::ostream& out);
 
  private:
   Status open_object(Packing& packing, std::function<bool()> is_cancelled);
+  Status open_directory();
+  void note_earlier(const std::string& name);
+  Status create(const std::string& name);
+  Status remove(const std::string& name);
+  void mark_stale();
   Status write(std::string_view bytes);
   [[nodiscard]] Status named(const Status& status) const;
 
   std::string name_;
-  std::string folder_;  // of an object: its key up to the last slash
-  std::string key_;     // of an object
+  std::string place_;               // the path or URL of the folder, with its slash
+  std::string folder_;              // of an object: its key up to the last slash
+  std::string key_;                 // of an object
+  std::optional<DatedName> dated_;  // only in a folder
+  // The folder as open() found it. That is before the member proves to be current, so no file of
+  // the same cluster can have a higher revision, and the new file of another run is never deleted
+  // in favour of an older one.
+  std::vector<DatedName> earlier_;
+  Status listed_;
   bool is_stale_ = false;
   std::optional<PartFile> file_;
   std::optional<s3::Client> client_;

@@ -242,7 +242,8 @@ class SavesAndFlags(SlipCase):
     def test_a_denied_save_names_the_role(self):
         self.enable_auth(self.server)
         self.assertEqual(self.line("snapshot save s.db --user=ann:pw", 5).stderr,
-                         "Error: etcdserver: permission denied\nA snapshot needs the root role.\n")
+                         "Error: etcdserver: permission denied\nA snapshot needs the root role, "
+                         "or a user in the member's --backup-users.\n")
         for flags in ("", f"--user=ann:pw {self.at}"):
             self.assertIn("root role", self.line(f"snapshot save s.db {flags}", 5).stderr)
 

@@ -2,6 +2,7 @@
 
 import contextlib
 import glob
+import re
 import socket
 from pathlib import Path
 
@@ -58,6 +59,12 @@ class ChoiceTest(ClusterCase):
                  ETCDCTL_ENDPOINTS=",".join(member.url for member in members))
         self.assertEqual(glob.glob(self.file + "*"), [self.file] if status in (0, STALE) else [])
         return self.stderr
+
+    def chosen(self, members, *flags):
+        """Only a terminal is told whose snapshot is saved."""
+        said = self.on_terminal(endpoints(*members), "snapshot", "save", "s.db", *flags)
+        self.assertIn("Snapshot saved at s.db", said)
+        return re.search("Saving the snapshot of (.*)", said)[1]
 
     def saved_value(self):
         return self.ctl("snapshot", "get", self.file, "k").split()[1]
@@ -177,11 +184,10 @@ class ChoiceTest(ClusterCase):
         members = self.cluster("abc")
         leader = leader_of(members)
         lost = next(member for member in members if member is not leader)
-        chosen = f"Saving the snapshot of {leader.url}\n"
         with paused(lost.process):
-            self.assertIn(chosen, self.save([lost, leader], "--command-timeout=1h"))
+            self.assertEqual(self.chosen([lost, leader], "--command-timeout=1h"), leader.url)
         lost.kill()
-        self.assertIn(chosen, self.save([lost, leader]))
+        self.assertEqual(self.chosen([lost, leader]), leader.url)
         leader.kill()
         self.assertIn("no connection",
                       self.save([lost, leader], "--command-timeout=200ms", status=5))
@@ -200,12 +206,12 @@ class ChoiceTest(ClusterCase):
         voter, learner = self.voter_and_learner()
         voter.ask("maintenance/alarm",
                   {"action": "ACTIVATE", "memberID": voter.id(), "alarm": "NOSPACE"})
-        self.assertIn(f"Saving the snapshot of {voter.url}\n", self.save([learner, voter]))
+        self.assertEqual(self.chosen([learner, voter]), voter.url)
 
     def test_a_member_with_the_alarm_corrupt_is_skipped(self):
         a, b = self.cluster("ab")
         a.ask("maintenance/alarm", {"action": "ACTIVATE", "memberID": a.id(), "alarm": "CORRUPT"})
-        self.assertIn(f"Saving the snapshot of {b.url}\n", self.save([a, b]))
+        self.assertEqual(self.chosen([a, b]), b.url)
         self.assertIn("corruption", self.save([a], status=STALE))
 
     def test_endpoints_of_two_clusters_are_refused(self):

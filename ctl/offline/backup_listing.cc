@@ -10,6 +10,7 @@
 #include "common/text/rfc3339.h"
 #include "common/text/typed_time.h"
 #include "ctl/offline/bucket_backups.h"
+#include "ctl/offline/snapshot_check.h"
 #include "ctl/shell/io/interruption.h"
 #include "server/backup/restore/catalog.h"
 #include "server/backup/restore/restore_point.h"
@@ -145,10 +146,11 @@ Result<BucketBackups::Checked> check_bucket(BucketBackups& bucket,
   return checked;
 }
 
-Result<Found> read_directory(const std::string& folder) {
+Result<Found> read_directory(const std::string& folder, const SourceOptions& options) {
   auto catalog = backup::read_catalog(folder);
   if (!catalog) return catalog.error();
   backup::check_files(*catalog);
+  if (const Status saved = verify_saved_files(*catalog, options); !saved) return saved.error();
   Spans spans;
   for (const History& history : catalog->histories) {
     auto found = backup::spans_of(history, SystemClock{}.wall());
@@ -160,7 +162,7 @@ Result<Found> read_directory(const std::string& folder) {
 
 Result<Found> read_bucket(const std::string& url, const SourceOptions& options,
                           OnCorruption on_corruption, std::ostream& err) {
-  const auto identities = pack::read_identities(options.identity_files);
+  const auto identities = options.identities();
   if (!identities) return identities.error();
   auto bucket = BucketBackups::open(url);
   if (!bucket) return bucket.error();
@@ -181,7 +183,7 @@ Outcome<> list_backups(const std::string& folder, const SourceOptions& options,
   }
   const auto found = has_bucket_layout(folder)
                          ? read_bucket(folder, options, on_corruption, invocation.err)
-                         : read_directory(folder);
+                         : read_directory(folder, options);
   if (!found) return Failure{kExitError, found.error().message};
   const auto& [catalog, spans, refusal] = *found;
   is_json ? print_json(catalog, spans, invocation.out) : print_text(catalog, spans, invocation.out);

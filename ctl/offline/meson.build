@@ -14,6 +14,7 @@ ctl_offline_lib = static_library(
   'read/history_joiner.cc',
   'read/scan.cc',
   'saved_snapshots.cc',
+  'snapshot_check.cc',
   'snapshot_restore_command.cc',
   'snapshot_rows.cc',
   'snapshot_source.cc',

@@ -1,6 +1,7 @@
 #include "ctl/offline/saved_snapshots.h"
 
 #include <algorithm>
+#include <array>
 #include <ctime>
 #include <vector>
 
@@ -33,13 +34,19 @@ Clock::Wall time_of_saving(const backup::ForeignFile& file) {
   return file.written;
 }
 
+}  // namespace
+
 bool has_packed_ending(const std::string& name) {
   if (name.find(".log") != std::string::npos || name.find(".tar") != std::string::npos)
     return false;
   return name.ends_with(".gz") || name.ends_with(".zst") || name.ends_with(".age");
 }
 
-}  // namespace
+bool has_packed_snapshot_ending(std::string_view name) {
+  constexpr auto kEndings = std::to_array<std::string_view>(
+      {".db.gz", ".db.zst", ".db.age", ".db.gz.age", ".db.zst.age"});
+  return std::ranges::any_of(kEndings, [&](std::string_view each) { return name.ends_with(each); });
+}
 
 std::optional<NewestSnapshot> newest_saved_snapshot(const std::string& folder) {
   const SourceKind kind = source_kind(folder);

@@ -4,8 +4,14 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace quorate::ctl::offline {
+
+// True if a file of this name may be a packed snapshot.
+[[nodiscard]] bool has_packed_ending(const std::string& name);
+// True if the name says that it is one, as in backup.db.zst.
+[[nodiscard]] bool has_packed_snapshot_ending(std::string_view name);
 
 struct NewestSnapshot {
   std::string file;

@@ -1,5 +1,6 @@
 #include "ctl/offline/snapshot_source.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <fcntl.h>
@@ -13,12 +14,14 @@
 #include "common/boltfile/meta.h"
 #include "common/boltfile/trailer.h"
 #include "common/fs/durable.h"
+#include "common/fs/posix_disk.h"
 #include "common/fs/temp_file.h"
 #include "common/pack/unpacker.h"
 #include "common/s3/client.h"
 #include "common/text/go_text.h"
 #include "common/text/shell_word.h"
 #include "ctl/offline/bucket_backups.h"
+#include "ctl/offline/saved_snapshots.h"
 #include "ctl/offline/wrapped_snapshot.h"
 #include "ctl/shell/io/interruption.h"
 #include "ctl/shell/io/terminal.h"
@@ -76,9 +79,9 @@ std::string first_bytes(const std::string& path, std::size_t count) {
   return begin;
 }
 
-bool is_sqlite_file(const std::string& path) {
-  constexpr std::string_view kMagic = "SQLite format 3";
-  return first_bytes(datadir::name_with_data(path), kMagic.size()) == kMagic;
+bool has_packed_snapshots(const std::string& directory) {
+  const auto items = PosixDisk{}.list(directory);
+  return items && std::ranges::any_of(*items, has_packed_snapshot_ending, &DirItem::name);
 }
 
 // Calls `work` with a function that fails after a signal. The signal ends the process only after
@@ -189,8 +192,8 @@ SourceKind source_kind(const std::string& argument) {
   if (fs::is_directory(status)) {
     if (fs::exists(member.etcd_backend, ignored)) return SourceKind::member_directory;
     if (is_copy_of_prefix(argument)) return SourceKind::copied_prefix;
-    return backup::is_backup_folder(argument) ? SourceKind::backup_directory
-                                              : SourceKind::other_directory;
+    const bool has_backups = backup::is_backup_folder(argument) || has_packed_snapshots(argument);
+    return has_backups ? SourceKind::backup_directory : SourceKind::other_directory;
   }
   return pack::is_packed(first_bytes(argument, pack::kMagicBytes)) ? SourceKind::packed_file
                                                                    : SourceKind::file;
@@ -216,6 +219,18 @@ Result<bool> is_folder_of_backups(const std::string& argument) {
 
 bool has_bucket_layout(const std::string& argument) {
   return s3::is_url(argument) || is_copy_of_prefix(argument);
+}
+
+bool is_sqlite_file(const std::string& path) {
+  constexpr std::string_view kMagic = "SQLite format 3";
+  return first_bytes(datadir::name_with_data(path), kMagic.size()) == kMagic;
+}
+
+Result<std::vector<pack::Identity>> SourceOptions::identities() const {
+  if (read_identities) return *read_identities;
+  auto read = pack::read_identities(identity_files);
+  if (read) read_identities = *read;
+  return read;
 }
 
 fs::path SourceOptions::scratch_directory() const {
@@ -273,7 +288,7 @@ Status SnapshotSource::append(std::string_view bytes) {
 }
 
 Status SnapshotSource::fill_from(Produce produce, const SourceOptions& options) {
-  const auto identities = pack::read_identities(options.identity_files);
+  const auto identities = options.identities();
   if (!identities) return identities.error();
   std::string begin;
   const auto note_begin = [&](const pack::Sink& sink) {
@@ -346,7 +361,7 @@ Status SnapshotSource::fill_from_member(const SourceOptions& options) {
 }
 
 Status SnapshotSource::fill_from_backend(const std::string& backend, const SourceOptions& options) {
-  if (!options.skips_hash_check) {
+  if (!options.skips_hash_check && !options.accepts_intact_backend) {
     return Error{Code::data_loss,
                  name_ +
                      " is a member's database, not a snapshot, and may lack the last writes. Name "
@@ -361,10 +376,12 @@ Status SnapshotSource::fill_from_backend(const std::string& backend, const Sourc
   });
   if (!found) return with_name(found.error(), backend, name_);
   if (!found->is_of_one_moment) {
-    warnings_.push_back(name_ +
-                        " does not match its manifest: it is corrupt, or it was copied while its "
-                        "server wrote to it and mixes different moments. Check its keys, leases, "
-                        "users and roles, and whether authentication is enabled");
+    const std::string fault = name_ +
+                              " does not match its manifest: it is corrupt, or it was copied while "
+                              "its server wrote to it and mixes different moments. ";
+    if (!options.skips_hash_check) return Error{Code::data_loss, fault + "Use `snapshot save`"};
+    warnings_.push_back(
+        fault + "Check its keys, leases, users and roles, and whether authentication is enabled");
   }
   // A copy tool that splits a hard link reads the two names at different moments.
   const fs::path member = fs::absolute(backend, ignored).parent_path().parent_path();
@@ -373,6 +390,12 @@ Status SnapshotSource::fill_from_backend(const std::string& backend, const Sourc
     warnings_.push_back(fmt::format(
         "{} is not the backend that its member uses. For the member's newest state, name {}", name_,
         member.parent_path().string()));
+  }
+  if (options.accepts_intact_backend) {
+    warnings_.push_back(name_ +
+                        " is a member's database, not a snapshot, and may lack the newest writes. "
+                        "Its restore needs --skip-hash-check. Prefer `snapshot save`");
+    return {};
   }
   warnings_.push_back(fmt::format(
       "{} holds revision {}. It was read without the member's WAL{}, so later writes are missing "

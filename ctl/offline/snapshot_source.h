@@ -37,13 +37,21 @@ enum class SourceKind : std::uint8_t {
 // For a folder of backups: true if it has the layout of --backup-url.
 [[nodiscard]] bool has_bucket_layout(const std::string& argument);
 
+// True for a Quorate member's database, or a copy of it.
+[[nodiscard]] bool is_sqlite_file(const std::string& path);
+
 struct SourceOptions {
   bool skips_hash_check = false;
+  // A copy of a member's database needs no --skip-hash-check if it passes the backend's own checks.
+  bool accepts_intact_backend = false;
   std::string wal_dir;  // the --wal-dir of a stopped member
   // The preferred directory of temp_directory().
   std::filesystem::path scratch;
   std::vector<std::string> identity_files;
+  mutable std::optional<std::vector<pack::Identity>> read_identities;
 
+  // Reads `identity_files` only once, because they may be pipes.
+  [[nodiscard]] Result<std::vector<pack::Identity>> identities() const;
   [[nodiscard]] std::filesystem::path scratch_directory() const;
   // The flags for all but `scratch`. The options must outlive the flags.
   void add_to(FlagSet& flags);

@@ -2,10 +2,11 @@
 
 #include <fmt/format.h>
 
+#include "common/text/typed_time.h"
 #include "ctl/offline/backup_listing.h"
 #include "ctl/offline/commands.h"
+#include "ctl/offline/snapshot_check.h"
 #include "ctl/offline/snapshot_source.h"
-#include "ctl/offline/snapshot_status.h"
 #include "ctl/offline/v2_keys.h"
 #include "ctl/offline/wanted_state.h"
 #include "ctl/shell/invocation.h"
@@ -65,6 +66,17 @@ v3::Report status_report(const SnapshotStatus& s) {
           }};
 }
 
+v3::Report newest_report(const NewestSave& save) {
+  const std::int64_t seconds = save.age.count();
+  json::Object object;
+  object.add("file", save.file).add("ageSeconds", seconds).add("verified", save.status.has_value());
+  if (save.status) object.add("revision", save.status->revision).add("totalKey", save.status->keys);
+  return {.table = Table{{"file", "age", "check"},
+                         {{save.file, span_text(seconds) + " old",
+                           save.status ? "verified" : std::string{kNotVerified}}}},
+          .json = object.text()};
+}
+
 class SnapshotStatusCommand final : public Command {
  public:
   explicit SnapshotStatusCommand(const v3::OutputFlags& output)
@@ -72,18 +84,31 @@ class SnapshotStatusCommand final : public Command {
                  .summary = "Check a snapshot file and show what is in it",
                  .description = "Checks a snapshot file and prints its hash, revision, total keys "
                                 "and size. Fails if the file is\n"
-                                "corrupt. Accepts the same sources as restore. Needs no server.",
-                 .examples = "  quoratectl snapshot status backup.db -w table",
+                                "corrupt. Accepts the same sources as restore. Needs no server.\n"
+                                "\n"
+                                "For a directory, it checks all snapshots, also compressed ones. "
+                                "With --max-age, it checks only\n"
+                                "the newest file of `snapshot save FOLDER/`, on a disk or in a "
+                                "bucket. Its name gives its time.\n"
+                                "Without --identity, an encrypted file in a folder counts, but is "
+                                "not verified.",
+                 .examples = "  quoratectl snapshot status backup.db -w table\n"
+                             "  quoratectl snapshot status /backups --max-age 26h",
                  .group = Group::none,
                  .arguments = {cli::Argument::path}}},
         output_{output} {
+    source_.accepts_intact_backend = true;
     source_.add_to(flags());
+    flags().add("max-age", age_max_,
+                "Fail unless the newest snapshot in the folder is intact and at most this old, "
+                "such as 26h or 8d");
   }
 
   Outcome<> run(Invocation& invocation, const std::vector<std::string>& args) override {
     if (args.size() != 1) return wrong_args();
     const auto printer = output_.printer(invocation.out, invocation.err);
     if (!printer) return printer.error();
+    if (flags().find("max-age")->was_given) return check_age(args[0], **printer);
     const auto is_folder = is_folder_of_backups(args[0]);
     if (!is_folder) return Failure{kExitError, is_folder.error().message};
     if (*is_folder) {
@@ -97,15 +122,11 @@ class SnapshotStatusCommand final : public Command {
     }
     const auto source = SnapshotSource::open(args[0], source_);
     if (!source) return Failure{kExitError, source.error().message};
-    auto hash = source->check_hash_meanwhile(source_);
-    auto status = snapshot_status(source->path());
-    const Status intact = hash.get();
-    // A wrong hash comes first, as in the other commands.
-    if (!intact && (status || intact.error().code == Code::data_loss)) {
-      return Failure{kExitError, intact.error().message};
+    const auto status = verify_snapshot(*source, source_);
+    if (!status) return Failure{kExitError, status.error().message};
+    for (const std::string& warning : source->warnings()) {
+      invocation.err << "Warning: " << warning << ".\n";
     }
-    if (!status) return Failure{kExitError, source->named(status.error()).message};
-    status->last_entry = source->last_entry();
     // Scripts read the columns of the standard output.
     if (status->last_entry && !are_notes_muted(invocation.err)) {
       invocation.err << "The Raft log ends at term " << status->last_entry->term << ", index "
@@ -120,8 +141,19 @@ class SnapshotStatusCommand final : public Command {
   }
 
  private:
+  Outcome<> check_age(const std::string& folder, v3::Printer& printer) const {
+    const auto age_max = parse_duration(age_max_);
+    if (!age_max || age_max->count() <= 0) {
+      return bad_args("--max-age needs a positive duration, such as 26h or 8d");
+    }
+    const auto newest = verify_newest_save(folder, *age_max, source_);
+    if (!newest) return Failure{kExitError, newest.error().message};
+    return printer.print(newest_report(*newest));
+  }
+
   const v3::OutputFlags& output_;
   SourceOptions source_;
+  std::string age_max_;
 };
 
 }  // namespace

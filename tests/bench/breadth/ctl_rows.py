@@ -86,6 +86,26 @@ def scratch(bench: Bench) -> Path:
     return directory / "new"
 
 
+def nights(bench: Bench) -> str:
+    """A folder from which `--keep=14` deletes one file."""
+    folder, header = scratch(bench).parent, bench.setup("KV/Range", key=b"absent")["header"]
+    for day in range(1, 15):
+        (folder / f"snapshot-202001{day:02}T031500Z-{header['cluster_id']:x}-r1.db.zst").touch()
+    return f"{folder}/"
+
+
+def saved_tonight(bench: Bench) -> str:
+    folder = nights(bench)
+    bench.command("snapshot save", "--compress", folder)
+    return folder
+
+
+def packed_snapshot(bench: Bench) -> Path:
+    path = scratch(bench)
+    bench.command("snapshot save", "--compress", path)
+    return path
+
+
 def restored(bench: Bench) -> Path:
     path = scratch(bench)
     bench.command("snapshot restore", snapshot(bench), "--data-dir", path)
@@ -188,6 +208,11 @@ READS = [
     SNAPSHOT_STATUS, RESTORE,
     *(row(f"get --prefix -w {form}", STORE) for form in ("json", "protobuf", "fields")),
     row("snapshot save", scratch, is_alone=True),
+    row("snapshot save --keep=14 --compress", nights, is_alone=True,
+        floor=floor_of(row("snapshot save --compress", scratch))),
+    row("snapshot status --max-age=26h", saved_tonight, is_offline=True, is_alone=True,
+        floor=floor_of(row("snapshot status", packed_snapshot, is_offline=True,
+                           note="of a compressed file"))),
     row("snapshot get", snapshot, LAST, floor=floor_of(SNAPSHOT_STATUS)),
     row("snapshot ls", snapshot, STORE, floor=floor_of(SNAPSHOT_STATUS)),
     row("migrate to-etcd --data-dir", restored, floor=floor_of(RESTORE), is_alone=True),

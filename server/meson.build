@@ -58,7 +58,6 @@ quorate = executable(
   'wiring/tasks/cluster_version_monitor.cc',
   'wiring/tasks/cluster_watch.cc',
   'wiring/tasks/credential_monitor.cc',
-  'wiring/tasks/defragmenter.cc',
   'wiring/tasks/disk_monitor.cc',
   'wiring/tasks/index_saver.cc',
   'wiring/tasks/leader_step_down.cc',

@@ -77,6 +77,7 @@ replica_lib = static_library(
   # Space
   'space/auto_compaction.cc',
   'space/auto_compactor.cc',
+  'space/defragmenter.cc',
   'space/history_walk.cc',
   'space/quota.cc',
   'space/size_compaction.cc',

@@ -16,7 +16,8 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
       gate_{ports.backend, ports.tasks},
       ports_{ports.log,       gate_,        ports.peers,
              ports.tasks,     ports.tokens, std::move(ports.hash_password),
-             ports.snapshots, ports.index,  ports.sizes},
+             ports.snapshots, ports.index,  ports.sizes,
+             ports.erasure},
       log_{std::move(log)},
       state_{
           StateMachine::Options{
@@ -68,7 +69,8 @@ Replica::Replica(Config config, Ports ports, raft::Restored restored, Rng rng, c
                   node().applied_index()},
       auto_compactor_{core_},
       size_compactor_{core_, ports_, quota_, flusher_, installer_},
-      space_alarm_{core_, quota_, installer_} {}
+      space_alarm_{core_, quota_, installer_},
+      defragmenter_{core_, ports_.erasure, flusher_, installer_} {}
 
 // ---- Starting and stopping
 
@@ -181,6 +183,7 @@ void Replica::flush() {
   apply_loop_.end_turn();
   if (apply_loop_.waiting() == 0) installer_.end_turn();
   size_compactor_.end_turn();
+  defragmenter_.end_turn();
   // The callbacks above may have proposed more. Start another turn for those proposals.
   if (proposer_.has_due_batch()) later([] {});
 }

@@ -28,6 +28,7 @@
 #include "server/replica/members/publication.h"
 #include "server/replica/members/start_guard.h"
 #include "server/replica/space/auto_compactor.h"
+#include "server/replica/space/defragmenter.h"
 #include "server/replica/space/quota.h"
 #include "server/replica/space/size_compactor.h"
 #include "server/replica/space/space_alarm.h"
@@ -79,6 +80,7 @@ class Replica final {
   [[nodiscard]] LeaderTransfer& leader_transfer() { return leader_transfer_; }
   [[nodiscard]] CompactionHashes& compaction_hashes() { return compaction_hashes_; }
   [[nodiscard]] Quota& quota() { return quota_; }
+  [[nodiscard]] Defragmenter& defragmenter() { return defragmenter_; }
 
   // Runs `work` soon, outside the current call stack.
   void later(Callback<void()> work) { ports_.tasks.later(std::move(work)); }
@@ -148,6 +150,7 @@ class Replica final {
   AutoCompactor auto_compactor_;
   SizeCompactor size_compactor_;
   SpaceAlarm space_alarm_;
+  Defragmenter defragmenter_;
 };
 
 }  // namespace quorate::replica

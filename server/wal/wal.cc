@@ -476,10 +476,4 @@ void Wal::dump(std::ostream& out) const {
       << " done=" << state_->appends_done << " disk_bytes=" << state_->disk_bytes << "\n";
 }
 
-void log_erasure(const Log& log, const Status& erased) {
-  if (erased) return log.info("defragment removed the old entries of the WAL");
-  log.info("defragment left old entries in the WAL, so bytes of compacted values may remain",
-           {{"reason", erased.error().message}});
-}
-
 }  // namespace quorate::wal

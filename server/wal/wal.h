@@ -154,9 +154,6 @@ class Wal {
   std::shared_ptr<State> state_;  // shared with the tasks posted to the wal thread
 };
 
-// Tells the operator whether a defragmentation has cleaned the WAL.
-void log_erasure(const Log& log, const Status& erased);
-
 struct Wal::Opened {
   std::unique_ptr<Wal> wal;
   Contents contents;

@@ -49,18 +49,17 @@ Cluster::Cluster(Runtime& runtime, Storage& storage, const bootstrap::Start& sta
                                          runtime.log)},
       index_saver_{runtime, replica_},
       size_reader_{runtime.loop, data_layout(runtime.config.member).backend.string()},
+      eraser_{storage.backend(), *storage.data().wal, *backups_},
       replica_(
           member_config(runtime.config, storage.data().identity),
           replica::Ports{wal_, backups_->backend(), peers_.port(), loop_tasks_, *runtime.tokens,
                          make_password_hash(runtime.config.auth, runtime.secrets),
-                         &storage.snapshot_loader(), &index_saver_, &size_reader_},
+                         &storage.snapshot_loader(), &index_saver_, &size_reader_, &eraser_},
           std::move(storage.data().raft), Rng{random_seed()}, runtime.clock, runtime.log),
       dump_on_failure_{[this] { dump_to_log(); }},
       step_down_(replica_, peers_, runtime.timers, runtime.clock,
                  runtime.config.raft.election_timeout, runtime.log),
       version_monitor_{replica_, peers_},
-      defragmenter_(storage.backend(), *storage.data().wal, replica_, *backups_, runtime.clock,
-                    runtime.log),
       disk_monitor_{runtime, wal_, replica_, step_down_},
       watch_(
           runtime, start.self(), start.probe_options(), replica_, [this] { removed(); },
@@ -79,10 +78,8 @@ void Cluster::restore_state() {
   const replica::BackendSize size = state.size;
   state = {};
   if (storage_.data().is_index_saved) index_saver_.note_saved();
-  storage_.backend().on_checkpoint([this](const replica::BackendWritten& written) {
-    replica_.backend_advanced(written);
-    defragmenter_.note_durable(written.durable);
-  });
+  storage_.backend().on_checkpoint(
+      [this](const replica::BackendWritten& written) { replica_.backend_advanced(written); });
   storage_.backend().on_hidden_limit([this] { disk_monitor_.tick(); });
   // Return the memory that was used to read the WAL and the rows.
   release_free_heap();
@@ -164,7 +161,6 @@ void Cluster::end_turn() {
   replica_.flush();
   if (has_stopped_) return;
   disk_monitor_.end_turn();
-  defragmenter_.end_turn();
 }
 
 void Cluster::removed() {
@@ -202,7 +198,7 @@ void Cluster::flush_backend() {
 
 void Cluster::close() {
   watch_.stop();
-  defragmenter_.close();
+  replica_.defragmenter().close();
   backups_.reset();
   disk_monitor_.stop();
   index_saver_.close();

@@ -19,8 +19,8 @@
 #include "server/wiring/tasks/backups.h"
 #include "server/wiring/tasks/cluster_version_monitor.h"
 #include "server/wiring/tasks/cluster_watch.h"
-#include "server/wiring/tasks/defragmenter.h"
 #include "server/wiring/tasks/disk_monitor.h"
+#include "server/wiring/tasks/eraser.h"
 #include "server/wiring/tasks/index_saver.h"
 #include "server/wiring/tasks/leader_step_down.h"
 #include "server/wiring/tasks/size_reader.h"
@@ -65,7 +65,7 @@ class Cluster {
   // Requires: close() was not called.
   [[nodiscard]] const Backups& backups() const { return *backups_; }
   [[nodiscard]] Backups& backups() { return *backups_; }
-  [[nodiscard]] replica::MaintenancePort& maintenance() { return defragmenter_; }
+  [[nodiscard]] replica::MaintenancePort& maintenance() { return storage_.backend(); }
   // Why the replica has halted, if it has.
   [[nodiscard]] const std::optional<std::string>& halted() const { return loop_tasks_.halted(); }
   // True if it has halted because a majority has another history.
@@ -91,12 +91,12 @@ class Cluster {
   std::unique_ptr<Backups> backups_;  // until close()
   IndexSaver index_saver_;
   SizeReader size_reader_;
+  Eraser eraser_;
   replica::Replica replica_;
   std::shared_ptr<const net::Account> clients_;  // shared with the frontend, which is built later
   DumpOnFailure dump_on_failure_;
   LeaderStepDown step_down_;
   ClusterVersionMonitor version_monitor_;
-  Defragmenter defragmenter_;
   DiskMonitor disk_monitor_;
   std::map<MemberId, EventLoop::Instant> release_asked_;  // by the beginning of the connection
   ClusterWatch watch_;

@@ -12,6 +12,7 @@
 #include "server/datadir/backend_facts.h"
 #include "server/datadir/directory_lock.h"
 #include "server/datadir/etcd/take_over.h"
+#include "server/replica/space/erasure_port.h"
 #include "server/wal/new_log.h"
 
 namespace quorate::datadir {
@@ -75,7 +76,7 @@ Status defragment(const Layout& place, const Log& log) {
     backend::BackendFile file{options};
     if (Status repacked = repack_file(file, log); !repacked) return repacked;
     const backend::SnapshotMeta meta = backend::meta_of(file.writer().database());
-    wal::log_erasure(log, erase_old_entries(place, **lock, meta));
+    replica::log_erasure(log, erase_old_entries(place, **lock, meta));
     return {};
   } catch (const std::runtime_error& failed) {
     return Error{Code::unavailable, failed.what()};

@@ -15,6 +15,7 @@
 
 namespace quorate::replica {
 
+class ErasurePort;
 class SizePort;
 
 // The memory that a row of a transaction takes: in the response, and before that for its number.
@@ -87,6 +88,7 @@ struct Ports {
   SnapshotPort* snapshots = nullptr;  // null: the member installs no snapshots
   IndexPort* index = nullptr;         // null: the index is never saved
   SizePort* sizes = nullptr;          // null: the history is never measured
+  ErasurePort* erasure = nullptr;     // null: a `defrag` does nothing
 };
 
 }  // namespace quorate::replica

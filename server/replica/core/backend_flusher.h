@@ -36,6 +36,7 @@ class BackendFlusher {
   void end_turn();
   // Call when more of the backend is durable.
   void advanced(const BackendWritten& written);
+  [[nodiscard]] Index durable() const { return durable_; }  // the backend durably holds it
   [[nodiscard]] LogRetention& retention() { return retention_; }
   // Calls back when the backend has everything applied so far.
   void when_written(Callback<void()> done);

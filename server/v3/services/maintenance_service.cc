@@ -100,20 +100,15 @@ void maintenance_status(Services& services, const CallPtr& call, std::string_vie
   call->send(Reply{response});
 }
 
-// Scripts compact without --physical, and then defragment. So a running compaction comes first.
 void maintenance_defragment(Services& services, const CallPtr& call, std::string_view message) {
   etcdserverpb::DefragmentRequest request;
   if (!parse_or_fail(message, *call, request)) return;
   if (!permit(services, *call, auth::Action::defragment)) return;
-  const auto defragment = [&services, call] {
-    const auto has_time = [call] { return has_time_to_wait(*call); };
-    services.maintenance.defragment(has_time, [call](Status status) {
-      if (!status) return call->fail(status.error());
-      call->send(Reply{etcdserverpb::DefragmentResponse{}});
-    });
-  };
-  if (!services.replica.is_compacting()) return defragment();
-  services.replica.when_compacted(defragment);
+  const auto has_time = [call] { return has_time_to_wait(*call); };
+  services.replica.defragmenter().request(has_time, [call](Status status) {
+    if (!status) return call->fail(status.error());
+    call->send(Reply{etcdserverpb::DefragmentResponse{}});
+  });
 }
 
 void maintenance_move_leader(Services& services, const CallPtr& call, std::string_view message) {

@@ -1,7 +1,7 @@
 // A requested defragmentation: first the backend, and then the WAL, whose old entries hold deleted
 // values too.
 //
-//   backend --> wait --> Wal::seal() --> wait --> Wal::erase_sealed()
+//   repack --> wait --> seal --> wait --> erase
 //
 // Each wait lasts until nobody needs the entries so far on the disk. The first one is necessary
 // because the replica may release a sealed segment by itself, without a look at the archives. The
@@ -14,39 +14,31 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "server/backend/backend.h"
-#include "server/replica/replica.h"
-#include "server/wal/wal.h"
-#include "server/wiring/tasks/backups.h"
+#include "server/replica/core/snapshot_installer.h"
+#include "server/replica/space/erasure_port.h"
 
-namespace quorate {
+namespace quorate::replica {
 
 // Thread: main.
-class Defragmenter final : public replica::MaintenancePort {
+class Defragmenter {
  public:
-  // The arguments must outlive the last call before close().
-  Defragmenter(replica::MaintenancePort& backend, wal::Wal& wal, replica::Replica& replica,
-               const Backups& backups, const Clock& clock, Log log);
+  using HasTime = ErasurePort::HasTime;
 
-  // Call after each checkpoint of the backend.
-  void note_durable(Index index) { durable_ = index; }
+  // The arguments must outlive the last call before close(). Without a port, there is nothing to
+  // do.
+  Defragmenter(const Core& core, ErasurePort* port, BackendFlusher& flusher,
+               SnapshotInstaller& installer)
+      : core_{core}, port_{port}, flusher_{flusher}, installer_{installer} {}
+
+  // See MaintenancePort::defragment() for `has_time`.
+  void request(HasTime has_time, Callback<void(Status)> done);
   void end_turn();
-  // Drops the callers without a response. Requires: the loop is stopped.
+  // Drops the callers without a response. Requires: no turn follows.
   void close() { callers_.clear(); }
-
-  void defragment(HasTime has_time, Callback<void(Status)> done) override;
-
-  [[nodiscard]] std::unique_ptr<replica::SnapshotStream> open_snapshot() override {
-    return backend_.open_snapshot();
-  }
-  [[nodiscard]] std::string repack_obstacle() const override { return backend_.repack_obstacle(); }
-  [[nodiscard]] bool has_failed_read() const override { return backend_.has_failed_read(); }
-  [[nodiscard]] mvcc::ReadResident resident_reader() override { return backend_.resident_reader(); }
 
  private:
   struct Caller {
@@ -59,6 +51,7 @@ class Defragmenter final : public replica::MaintenancePort {
     void (Defragmenter::*then)();
   };
 
+  void repack(HasTime has_time, Callback<void(Status)> done);
   // Why the entries up to `index` must stay on the disk. Null if they may go.
   [[nodiscard]] const char* find_obstacle(Index index) const;
   void seal();
@@ -66,17 +59,14 @@ class Defragmenter final : public replica::MaintenancePort {
   void finish(const Status& erased);
   void respond();
 
-  replica::MaintenancePort& backend_;
-  wal::Wal& wal_;
-  replica::Replica& replica_;
-  const Backups& backups_;
-  const Clock& clock_;
-  Log log_;
-  Index durable_;
+  Core core_;
+  ErasurePort* port_;
+  BackendFlusher& flusher_;
+  SnapshotInstaller& installer_;
   Index last_at_request_;
   std::uint64_t request_ = 0;  // a new request begins anew, and ignores the WAL's earlier results
   std::optional<Wait> wait_;
   std::vector<Caller> callers_;  // the backend has finished for them
 };
 
-}  // namespace quorate
+}  // namespace quorate::replica

@@ -1,7 +1,11 @@
 #include "ctl/transfer/entry_writer.h"
 
+#include <cctype>
+
 #include "common/json/writer.h"
 #include "common/text/utf8.h"
+#include "ctl/transfer/read/byte_set.h"
+#include "ctl/transfer/read/entry.h"
 #include "ctl/transfer/settings_writer.h"
 #include "ctl/transfer/yaml_scalar.h"
 
@@ -19,6 +23,17 @@ void append_yaml_member(std::string_view start, std::string_view bytes, std::str
 }
 
 }  // namespace
+
+// Characters outside ASCII stay, so that append_variable() refuses them.
+std::string EntryWriter::setting_name(std::string_view key) const {
+  std::string name{key.substr(prefix_bytes_)};
+  if (names_ == SettingNames::kept) return name;
+  for (char& c : name) {
+    if (!kPrintableAscii.has(c)) continue;
+    c = kAlphanumeric.has(c) ? static_cast<char>(std::toupper(c)) : '_';
+  }
+  return name;
+}
 
 Status EntryWriter::append(std::string_view key, std::string_view value, std::int64_t ttl_seconds,
                            std::string& out) {
@@ -42,15 +57,25 @@ Status EntryWriter::append(std::string_view key, std::string_view value, std::in
 }
 
 Status EntryWriter::append_setting(std::string_view key, std::string_view value, std::string& out) {
-  const std::string_view name = key.substr(prefix_bytes_);
+  const std::string name = setting_name(key);
   if (name.empty()) return Error{Code::invalid_argument, "it has no name after the prefix"};
   if (!is_utf8(name) || !is_utf8(value)) return Error{Code::invalid_argument, "it is not UTF-8"};
   if (format_ == Format::properties) {
     append_property(name, value, out);
     return {};
   }
+  if (names_ == SettingNames::converted) {
+    if (const auto [other, is_new] = converted_keys_.emplace(name, key); !is_new) {
+      return Error{Code::invalid_argument, quoted_name(other->second) + " also gives the name " +
+                                               quoted_name(name) + "; rename one of the two keys"};
+    }
+  }
   const auto written = append_variable(name, value, out);
-  if (!written) return written.error();
+  if (!written) {
+    Error error = written.error();
+    if (name.find('/') != std::string::npos) error.message += "; add --env-names to convert it";
+    return error;
+  }
   if (*written == Portability::limited && unportable_key_.empty()) unportable_key_ = key;
   return {};
 }

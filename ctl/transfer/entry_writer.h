@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -9,12 +10,16 @@
 
 namespace quorate::ctl::transfer {
 
+// `converted` gives the usual names of environment variables: db/host becomes DB_HOST.
+enum class SettingNames : bool { kept, converted };
+
 class EntryWriter {
  public:
   // The name of a setting is its key without the first `prefix_bytes`. A record has the whole key.
-  EntryWriter(Format format, std::size_t prefix_bytes)
-      : format_{format}, prefix_bytes_{prefix_bytes} {}
+  EntryWriter(Format format, std::size_t prefix_bytes, SettingNames names = SettingNames::kept)
+      : format_{format}, prefix_bytes_{prefix_bytes}, names_{names} {}
 
+  [[nodiscard]] std::string setting_name(std::string_view key) const;
   // Appends one entry to `out`. A `ttl_seconds` of 0 is left out. Fails if the format cannot hold
   // the entry.
   Status append(std::string_view key, std::string_view value, std::int64_t ttl_seconds,
@@ -30,6 +35,8 @@ class EntryWriter {
 
   const Format format_;
   const std::size_t prefix_bytes_;
+  const SettingNames names_;
+  std::map<std::string, std::string> converted_keys_;  // by their names
   std::string unportable_key_;
   std::uint64_t count_ = 0;
 };

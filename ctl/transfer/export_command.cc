@@ -28,6 +28,7 @@
 #include "ctl/v3/client/time_flag.h"
 #include "ctl/v3/client_command.h"
 #include "ctl/v3/context.h"
+#include "ctl/v3/output/raw_value.h"
 
 namespace quorate::ctl::transfer {
 namespace {
@@ -41,6 +42,8 @@ struct ExportPlan {
   std::int64_t revision = 0;  // 0 = the newest
   Format format = Format::ndjson;
   bool skips_leased = false;
+  bool has_env_names = false;
+  bool must_exist = false;
   OldFile old;
   OldSettings old_settings;
 };
@@ -63,7 +66,8 @@ class Exporter {
         plan_{plan},
         file_{file},
         shows_progress_{file != nullptr || !is_terminal(STDOUT_FILENO)},
-        writer_{plan.format, plan.prefix.size()},
+        writer_{plan.format, plan.prefix.size(),
+                plan.has_env_names ? SettingNames::converted : SettingNames::kept},
         progress_{"exporting", Unit::keys, context.err()} {}
 
   // Asks `is_stopped`, if it is given, before each page.
@@ -98,6 +102,11 @@ Outcome<ExportCounts> Exporter::run(const std::function<bool()>& is_stopped) {
         return take(page);
       });
   if (!revision) return revision.error();
+  if (plan_.must_exist && writer_.count() == 0) {
+    Failure missing = v3::no_key(plan_.prefix);
+    if (leased_ > 0) missing.text += ", apart from those with a lease";
+    return missing;
+  }
   if (const auto written = write(writer_.ending()); !written) return written.error();
   return ExportCounts{*revision, writer_.count(), leased_, writer_.unportable_key(),
                       dropped_names_};
@@ -115,7 +124,7 @@ Outcome<> Exporter::take(const pb::RangeResponse& page) {
     if (is_leased && plan_.skips_leased) continue;
     const auto ttl = is_leased ? seconds_left(kv.lease()) : Result<std::int64_t>{0};
     if (!ttl) return Failure{kExitError, ttl.error().message};
-    if (!dropped_names_.empty()) dropped_names_.erase(kv.key().substr(plan_.prefix.size()));
+    if (!dropped_names_.empty()) dropped_names_.erase(writer_.setting_name(kv.key()));
     if (plan_.format == Format::env && plan_.old.has_export_words) text += "export ";
     if (const Status held = writer_.append(kv.key(), kv.value(), *ttl, text); !held) {
       return Failure{kExitError,
@@ -274,6 +283,8 @@ In .properties and .env files:
 
 In .env files:
 - A name may contain only letters, digits, underscores, dots and hyphens.
+- --env-names writes letters as capitals, and punctuation and spaces as underscores: db/host gives
+  DB_HOST. Two keys that give one name are an error.
 - A value cannot contain control characters, except for tabs and newlines.
 - A value that needs double quotes cannot contain a backquote.
 - If a line of the existing file begins with `export`, all new lines do.
@@ -297,6 +308,7 @@ class Export final : public v3::ClientCommand {
                            "  quoratectl export app/\n"
                            "  quoratectl export app/ app.yaml\n"
                            "  quoratectl export app/ prod.env           # app/PORT gives PORT\n"
+                           "  quoratectl export app/ app.env --env-names --must-exist\n"
                            "  quoratectl export app/ app.json --rev 17 --skip-leased\n"
                            "  quoratectl export '' all.ndjson.gz        # all keys\n"
                            "  quoratectl export app/ | quoratectl --endpoints=other:2379 import",
@@ -306,6 +318,10 @@ class Export final : public v3::ClientCommand {
                 "ndjson, json, yaml, properties or env (default: by the file's name, or ndjson)");
     flags().add("rev", plan_.revision, "export the keys as of this revision (0: the newest)");
     flags().add("skip-leased", plan_.skips_leased, "skip the keys that have a lease");
+    flags().add("env-names", plan_.has_env_names,
+                "write the env format with names such as DB_HOST for db/host");
+    flags().add("must-exist", plan_.must_exist,
+                "if there is no key to export, write no file and exit with status 8");
     source_.add_to(flags());
   }
 
@@ -345,6 +361,8 @@ Outcome<browse::Sources> Export::open(v3::Context& context) {
 
 Outcome<> Export::run(v3::Context& context, const std::vector<std::string>& args) {
   const std::string path = args.size() > 1 ? settle_path(args[1], context.invocation()) : "-";
+  const bool may_be_env = format_from_name(path).value_or(Format::env) == Format::env;
+  if (plan_.has_env_names && format_.empty() && may_be_env) format_ = "env";
   // A person needs no mark. Under `ssh -t`, the error itself lands in the output, and only a format
   // of settings could accept that.
   const bool is_seen = PartFile::is_standard_output(path) && is_terminal(STDOUT_FILENO);
@@ -372,6 +390,10 @@ Outcome<> Export::export_to(v3::Context& context, const std::vector<std::string>
   }
   const auto by_flag = output_format_from_flag(format_);
   if (!by_flag) return by_flag.error();
+  if (plan_.has_env_names && *by_flag != Format::env) {
+    return bad_args(
+        "--env-names writes only the env format; name a .env file, or use --format env");
+  }
   const bool is_piped = PartFile::is_standard_output(path);
   const long muting = muting_of(context.err());
   if (is_piped && is_terminal(STDOUT_FILENO)) mute_notes(context.err());

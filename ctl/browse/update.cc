@@ -20,6 +20,18 @@ namespace {
 constexpr char kOfKey = 'k';
 constexpr char kOfObject = 'o';
 
+// Stands for a value, and for whether the key has a lease. It is followed by the key in a spool.
+constexpr std::size_t kFingerprintBytes = 17;
+constexpr char kLeased = 'l';
+constexpr char kPermanent = 'p';
+constexpr char kSkipped = 's';  // the stored key may have any value, or be missing
+
+std::string fingerprint_of(const Entry& entry) {
+  const bool is_leased = entry.lease != 0 || entry.new_ttl > 0;
+  return fmt::format("{}{:016x}", is_leased ? kLeased : kPermanent,
+                     std::hash<std::string>{}(entry.value));
+}
+
 v3::Decoder::Mode decoding_for(Style style) {
   const bool is_read_by_person = !style.is_json && !style.is_hex && is_terminal(STDOUT_FILENO);
   return is_read_by_person ? v3::Decoder::Mode::terminal : v3::Decoder::Mode::off;
@@ -69,14 +81,21 @@ Status Update::add(const Entry& wanted) {
   if (!present) return present.error();
   Status added = add_pair({*present, &wanted});
   if (*present != nullptr) stored_.pop();
-  return added;
+  return added ? expect(wanted.key, &wanted) : added;
 }
 
 Status Update::skip(const std::string& key) {
   const auto present = advance_to(key);
   if (!present) return present.error();
   if (*present != nullptr) stored_.pop();
-  return {};
+  return expect(key, nullptr);
+}
+
+// Keeps what first_differing_key() needs. `wanted` is null for a skipped key.
+Status Update::expect(const std::string& key, const Entry* wanted) {
+  if (options_.flags.is_diff || options_.is_dry_run) return {};
+  if (wanted == nullptr) return expected_.add(std::string(kFingerprintBytes, kSkipped) + key);
+  return expected_.add(fingerprint_of(*wanted) + key);
 }
 
 Status Update::end_source() {
@@ -91,14 +110,18 @@ Status Update::end_source() {
 }
 
 // A key with a lease belongs to a running client: it is a lock or a registration.
+Result<bool> Update::may_delete(const Entry& present) const {
+  if (present.lease != 0) return false;
+  return options_.may_delete ? options_.may_delete(present.key) : true;
+}
+
 Status Update::prune(const Entry& present) {
-  Result<bool> may_delete = present.lease == 0;
-  if (*may_delete && options_.may_delete) may_delete = options_.may_delete(present.key);
-  if (may_delete && !*may_delete) {
+  const Result<bool> is_surplus = may_delete(present);
+  if (is_surplus && !*is_surplus) {
     ++spared_;
     return {};
   }
-  if (!may_delete && refusal_) refusal_ = may_delete.error();
+  if (!is_surplus && refusal_) refusal_ = is_surplus.error();
   return add_pair({&present, nullptr});
 }
 
@@ -208,7 +231,18 @@ Status Update::confirm_and_write() {
   }
   const Status written = write();
   progress_.clear();
-  if (written && done_ == totals_.writes()) return {};
+  if (written && done_ == totals_.writes()) {
+    const auto key = first_differing_key();
+    if (key && key->empty()) return {};
+    const std::string cause =
+        key ? fmt::format("another client has written meanwhile, and {} differs from the {}",
+                          style_.key(*key), options_.source)
+            : "could not compare the prefix afterwards: " + key.error().message;
+    return Error{
+        Code::aborted,
+        fmt::format("made {}, but {}. Run the command again, or review the prefix with --diff",
+                    changes, cause)};
+  }
   if (written) {
     return Error{Code::aborted, fmt::format("skipped {} of {}. To review them, use --diff",
                                             totals_.writes() - done_, changes)};
@@ -262,6 +296,42 @@ Status Update::write() {
       });
   if (plan_.may_have_written()) undo_revision_ = *before;
   return done;
+}
+
+// Compares the newest keys with the source. Returns an empty string if only spared keys differ.
+Result<std::string> Update::first_differing_key() {
+  View newest{store_};
+  Cursor stored{newest, options_.scope};
+  std::string differing;
+  const auto stop_at = [&](const std::string& key) {
+    differing = key;
+    return Error{Code::aborted, {}};
+  };
+  // Passes the spared keys before `end`, or all of them if it is empty. Returns the next key.
+  const auto pass_spared = [&](const std::string& end) -> Result<const Entry*> {
+    for (;; stored.pop()) {
+      auto next = stored.peek();
+      if (!next || *next == nullptr || (!end.empty() && (*next)->key >= end)) return next;
+      const Result<bool> is_surplus = may_delete(**next);
+      if (!is_surplus || *is_surplus) return stop_at((*next)->key);
+    }
+  };
+  Status done = expected_.for_each([&](const std::string& record) -> Status {
+    const std::string key = record.substr(kFingerprintBytes);
+    const auto next = pass_spared(key);
+    if (!next) return next.error();
+    if (*next == nullptr || (*next)->key != key) {
+      return record[0] == kPermanent ? stop_at(key) : Status{};  // a lease may have expired
+    }
+    if (record[0] != kSkipped && !record.starts_with(fingerprint_of(**next))) return stop_at(key);
+    stored.pop();
+    return {};
+  });
+  if (done) {
+    if (const auto rest = pass_spared(""); !rest) done = rest.error();
+  }
+  if (!done && differing.empty()) return done.error();
+  return differing;
 }
 
 void Update::print_result(const Status& written, const std::string& remark, json::Object& sums) {

@@ -2,7 +2,8 @@
 // ones at one revision. The result is printed as by `diff`, or carried out as by `undo`.
 //
 // Nothing is written before the whole source and the whole prefix have been read. Each write needs
-// its key to be unchanged since then, and the deletions come last.
+// its key to be unchanged since then, and the deletions come last. A transaction guards only the
+// keys that it writes, so a prune reads the prefix again afterwards.
 #pragma once
 
 #include <cstdint>
@@ -63,12 +64,15 @@ class Update {
  private:
   // Prunes the stored keys before `key`. Returns the stored `key`, or null.
   Result<const Entry*> advance_to(const std::string& key);
+  [[nodiscard]] Result<bool> may_delete(const Entry& present) const;
   Status prune(const Entry& present);
   [[nodiscard]] Status check_deletions() const;
   [[nodiscard]] std::string plan_text() const;
   Status confirm_and_write();
   Status complete_plan();
   Status write();
+  Status expect(const std::string& key, const Entry* wanted);
+  Result<std::string> first_differing_key();
   void print_result(const Status& written, const std::string& remark, json::Object& sums);
 
   v3::Context& context_;
@@ -83,6 +87,7 @@ class Update {
   const std::string directory_;
   Plan plan_{directory_, v3::TxnOrder::keys_first};
   Spool deletions_{directory_};  // they join the plan after all other steps
+  Spool expected_{directory_};   // each key of the source, after its fingerprint
   Totals totals_;
   std::string listed_puts_;
   std::string listed_deletions_;

@@ -166,6 +166,23 @@ Status Writing::write_batch(const pb::TxnRequest& batch) {
   return done;
 }
 
+// Only a success proves that the user may write the keys. A probe that is denied, or is too large
+// for the server, is split. Any other error leaves the permissions unknown.
+Result<std::string> first_denied_of(Store& store, std::span<const std::string> keys) {
+  pb::TxnRequest probe;
+  for (const std::string& key : keys)
+    probe.add_failure()->mutable_request_delete_range()->set_key(key);
+  const auto response = store.txn(probe);
+  if (response) return std::string{};
+  const bool is_denied = result_of(response) == StepResult::denied;
+  if (is_denied && keys.size() == 1) return keys.front();
+  const bool may_split = is_denied || result_of(response) == StepResult::too_large;
+  if (!may_split || keys.size() <= 1) return response.error();
+  auto denied = first_denied_of(store, keys.first(keys.size() / 2));
+  if (!denied || !denied->empty()) return denied;
+  return first_denied_of(store, keys.subspan(keys.size() / 2));
+}
+
 }  // namespace
 
 const char* reason_text(StepResult result) {
@@ -255,32 +272,25 @@ Status Plan::close_batch() {
 
 // The server checks the permissions of a branch that never runs, too.
 Result<std::string> Plan::first_denied_key(Store& store, const std::string& prefix) {
-  const auto is_denied = [&](const pb::TxnRequest& probe) {
-    return result_of(store.txn(probe)) == StepResult::denied;
-  };
   pb::TxnRequest whole;
   pb::DeleteRangeRequest& range = *whole.add_failure()->mutable_request_delete_range();
   range.set_key(prefix);
   range.set_range_end(v3::prefix_end(prefix));
-  if (!is_denied(whole)) return std::string{};
+  const auto allowed = store.txn(whole);
+  if (allowed) return std::string{};
+  if (result_of(allowed) != StepResult::denied) return allowed.error();
   if (Status closed = close_batch(); !closed) return closed.error();
   for (std::size_t index = 0; index < batches_.size(); ++index) {
     const auto bytes = batches_.at(index);
     const auto batch = bytes ? grpc::parse_message<pb::TxnRequest>(*bytes) : bytes.error();
     if (!batch) return batch.error();
-    pb::TxnRequest all;
+    std::vector<std::string> keys;
     for (const pb::RequestOp& txn : batch->success()) {
       for (int i = 0; i < txn.request_txn().success_size(); ++i) {
-        all.add_failure()->mutable_request_delete_range()->set_key(
-            key_of_step(txn.request_txn(), i));
+        keys.push_back(key_of_step(txn.request_txn(), i));
       }
     }
-    if (!is_denied(all)) continue;
-    for (const pb::RequestOp& each : all.failure()) {
-      pb::TxnRequest one;
-      *one.add_failure() = each;
-      if (is_denied(one)) return each.request_delete_range().key();
-    }
+    if (auto denied = first_denied_of(store, keys); !denied || !denied->empty()) return denied;
   }
   return std::string{};
 }

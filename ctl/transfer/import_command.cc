@@ -5,9 +5,11 @@
 #include <unistd.h>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "common/fs/temp_file.h"
 #include "common/json/writer.h"
+#include "common/text/shown.h"
 #include "ctl/browse/update.h"
 #include "ctl/transfer/batch_writer.h"
 #include "ctl/transfer/commands.h"
@@ -23,6 +25,7 @@ class Importing {
  public:
   struct Options {
     std::string path;
+    std::vector<std::string> excludes;
     ImportOptions source;
     browse::UpdateFlags update;
     bool is_dry_run = false;
@@ -47,8 +50,11 @@ class Importing {
   [[nodiscard]] EntrySource entries() const;
   Result<bool> prefers_scan(browse::View& view);
   Status scan(browse::Update& changes);
+  void note_excluded_keys();
+  [[nodiscard]] bool is_of_excluded_file(const std::string& key) const;
   [[nodiscard]] bool is_of_hidden_file(const std::string& key) const;
   [[nodiscard]] Result<bool> may_delete(const std::string& key) const;
+  [[nodiscard]] Status check_folder(const std::string& folder) const;
   [[nodiscard]] std::string remark() const;
   void add_skipped(json::Object& out) const;
   void report(const BatchWriter& writer) const;
@@ -64,27 +70,24 @@ class Importing {
   bool repeats_prefix_ = false;     // each key of the source begins with the prefix already
   // The new keys of whole files, by the folders that --flatten would make of them.
   std::map<std::string, std::string> unflattened_;
+  // True for the keys and folders of excluded files, and false for the folders of imported files.
+  std::map<std::string, bool> is_excluded_;
 };
 
 Outcome<> Importing::read(InputFile& file) {
   auto facts = files_.is_directory
-                   ? read_source_directory(options_.path, files_.files, options_.source, store_,
-                                           spool_, context_.err())
+                   ? read_source_directory(options_.path, files_, options_.source, store_, spool_,
+                                           context_.err())
                    : read_source_file(file, options_.source, store_, spool_, context_.err());
   if (!facts) return facts.error();
   facts_ = std::move(*facts);
-  // The question is a write request, although it changes nothing.
-  if (spool_.count() > 0 && !options_.update.is_diff) {
-    const Status fit = check_size(store_, facts_.largest);
-    if (!fit) return import_failure(facts_.largest_file, fit.error(), kNothingWritten);
-  }
   for (const std::string& text : facts_.warnings) context_.err() << "Warning: " << text << ".\n";
   if (options_.update.prunes) {
     if (spool_.count() > 0) return {};
     return Failure{kExitBadInput,
                    fmt::format("{} has no keys{}, and --prune refuses an empty source. To delete "
                                "all keys of a prefix, use `del --prefix`",
-                               file.name(), remark()),
+                               shown(file.name()), remark()),
                    kNothingWritten};
   }
   auto stale = find_stale_items(store_.client(), store_.timeout(), prefix_, facts_.lists, spool_);
@@ -124,16 +127,21 @@ Outcome<> Importing::write(const std::string& name) {
 }
 
 Outcome<> Importing::update(const cli::Command& root) {
-  browse::Update changes{
-      context_,
-      store_,
-      {.is_json = is_json(), .is_hex = context_.flags().output.hex},
-      {.flags = options_.update,
-       .scope = {prefix_},
-       .is_dry_run = options_.is_dry_run,
-       .source = files_.is_directory ? "directory" : "source",
-       .may_delete = [this](const std::string& key) { return may_delete(key); },
-       .spared_for = files_.hidden.empty() ? "a lease" : "a lease or a hidden file"}};
+  const char* spared_for = "a lease";
+  if (!files_.hidden.empty()) spared_for = "a lease or a hidden file";
+  if (!files_.excluded.empty()) {
+    spared_for = "a lease or a skipped file";
+    note_excluded_keys();
+  }
+  browse::Update changes{context_,
+                         store_,
+                         {.is_json = is_json(), .is_hex = context_.flags().output.hex},
+                         {.flags = options_.update,
+                          .scope = {prefix_},
+                          .is_dry_run = options_.is_dry_run,
+                          .source = files_.is_directory ? "directory" : "source",
+                          .may_delete = [this](const std::string& key) { return may_delete(key); },
+                          .spared_for = spared_for}};
   const auto failure = [](const std::string& text) {
     return Failure{kExitError, text, kNothingWritten};
   };
@@ -158,8 +166,9 @@ Outcome<> Importing::update(const cli::Command& root) {
   }
   // During a `git checkout`, a file may be missing or half written for a moment.
   if (options_.update.prunes && !options_.update.is_diff) {
-    const auto again = find_source_files(options_.path);
-    if (!again || again->files != files_.files) {
+    const auto again = find_source_files(options_.path, options_.excludes);
+    if (!again || again->files != files_.files || again->excluded != files_.excluded ||
+        !again->refusals.empty()) {
       return failure("the source has changed while it was read; try again");
     }
   }
@@ -204,6 +213,29 @@ Status Importing::scan(browse::Update& changes) {
   });
 }
 
+void Importing::note_excluded_keys() {
+  const auto note_folder = [this](const std::string& name, bool is_excluded) {
+    const std::string folder = options_.source.flattens ? flattened_folder(name) : "";
+    if (!folder.empty()) is_excluded_[prefix_ + folder] = is_excluded;
+  };
+  for (const std::string& name : files_.excluded) {
+    is_excluded_[prefix_ + name] = true;
+    note_folder(name, true);
+  }
+  for (const SourceFile& file : files_.files) note_folder(file.name, false);
+}
+
+// The innermost folder decides. If a.json is excluded, a/old is spared. But a/x/old is not spared
+// if a/x.yaml is imported, and neither key is if a.yaml is imported.
+bool Importing::is_of_excluded_file(const std::string& key) const {
+  if (is_excluded_.empty()) return false;
+  for (auto size = key.size(); size > prefix_.size(); size = key.rfind('/', size - 2) + 1) {
+    const auto found = is_excluded_.find(key.substr(0, size));
+    if (found != is_excluded_.end()) return found->second;
+  }
+  return false;
+}
+
 // The directory does not lack such a key: the import has only not read it.
 bool Importing::is_of_hidden_file(const std::string& key) const {
   if (files_.hidden.empty()) return false;
@@ -215,7 +247,9 @@ bool Importing::is_of_hidden_file(const std::string& key) const {
 }
 
 Result<bool> Importing::may_delete(const std::string& key) const {
-  if (facts_.skipped_keys.contains(key) || is_of_hidden_file(key)) return false;
+  if (facts_.skipped_keys.contains(key) || is_of_hidden_file(key) || is_of_excluded_file(key)) {
+    return false;
+  }
   if (repeats_prefix_ && !key.starts_with(prefix_ + prefix_)) {
     return Error{
         Code::failed_precondition,
@@ -226,45 +260,52 @@ Result<bool> Importing::may_delete(const std::string& key) const {
   }
   for (auto end = key.find('/', prefix_.size()); end != std::string::npos;
        end = key.find('/', end + 1)) {
-    const auto file = unflattened_.find(key.substr(0, end + 1));
-    if (file == unflattened_.end()) continue;
+    if (Status safe = check_folder(key.substr(0, end + 1)); !safe) return safe.error();
+  }
+  return true;
+}
+
+// Fails if a prune must not delete keys below `folder`.
+Status Importing::check_folder(const std::string& folder) const {
+  if (const auto file = unflattened_.find(folder); file != unflattened_.end()) {
     return Error{Code::failed_precondition,
                  fmt::format("{} would replace the keys below {}. Add --flatten to keep them. To "
                              "store the file whole, first import it without --prune",
-                             quoted_name(file->second), quoted_name(file->first))};
+                             quoted_name(file->second), quoted_name(folder))};
   }
-  for (const std::string& folder : files_.missing_submodules) {
-    if (!key.starts_with(prefix_ + folder)) continue;
+  if (const auto path = folder.substr(prefix_.size()); files_.missing_submodules.contains(path)) {
     return Error{Code::failed_precondition,
                  fmt::format("the submodule {} is not checked out, so the keys below {} would be "
-                             "deleted. Run `git submodule update --init`",
-                             quoted_name(folder), quoted_name(prefix_ + folder))};
+                             "deleted. Run `git submodule update --init`, and add --force if its "
+                             "checkout has failed",
+                             quoted_name(path), quoted_name(folder))};
   }
   // A failed `render >db.yaml` leaves an empty file.
-  for (const auto& [folder, file] : facts_.empty_files) {
-    if (!key.starts_with(folder)) continue;
-    return Error{
-        Code::failed_precondition,
-        fmt::format(
-            "{} is empty or has no data, so the keys below {} would be deleted. If you mean that, "
-            "remove the file",
-            file, quoted_name(folder))};
-  }
-  return true;
+  const auto file = facts_.empty_files.find(folder);
+  if (file == facts_.empty_files.end()) return {};
+  return Error{
+      Code::failed_precondition,
+      fmt::format("{} is empty or has no data, so the keys below {} would be deleted. If you mean "
+                  "that, remove the file",
+                  file->second, quoted_name(folder))};
 }
 
 std::string Importing::remark() const {
   std::string text;
   if (facts_.skipped > 0) text += fmt::format("; {} more skipped for a lease", facts_.skipped);
-  if (!files_.hidden.empty()) {
-    text += fmt::format("; {} hidden {} skipped", files_.hidden.size(),
-                        files_.hidden.size() == 1 ? "file or directory" : "files or directories");
-  }
+  const auto add = [&](std::size_t count, const char* kind) {
+    if (count == 0) return;
+    text += fmt::format("; {} {} {} skipped", count, kind,
+                        count == 1 ? "file or directory" : "files or directories");
+  };
+  add(files_.hidden.size(), "hidden");
+  add(files_.excluded.size(), "excluded");
   return text;
 }
 
 void Importing::add_skipped(json::Object& out) const {
   out.add_unless_empty("skipped", facts_.skipped).add_unless_empty("hidden", files_.hidden.size());
+  out.add_unless_empty("excluded", files_.excluded.size());
 }
 
 void Importing::report(const BatchWriter& writer) const {
@@ -302,12 +343,19 @@ In a directory:
   extension: `port: 1` in db.yaml gives db/port. Two files that give one key are an error.
 - Names that begin with a dot, such as .git, are skipped, and the summary counts them.
 - A link must end inside the directory, as those of a mounted ConfigMap do, and not at a name
-  that is skipped.
+  that begins with a dot.
+- --exclude skips the files and directories that match. A pattern may have *, ? and **. As in
+  .gitignore, a slash at its end matches only directories, and any other slash makes it a path
+  from the top of the directory.
+- Links, YAML aliases and --flatten may together add 64 MiB, or 100 times the directory's size.
+- One run names all files that are refused.
 
 --prune makes the prefix equal to the source: it also deletes the keys that the source lacks.
 - It shows its plan and asks, unless --yes is given. It prints the revision for `undo`.
-- It deletes no key with a lease, and none of a skipped name. It skips a key changed since the
-  plan, and exits with 1.
+- It deletes no key with a lease, and none of a hidden or excluded file. But it prunes each folder
+  that an imported file fills: a/ for a.yaml, even if a.json is excluded.
+- It skips a key changed since the plan, and exits with 1. After its writes, it reads the prefix
+  again, and exits with 1 if another client has made it differ from the source.
 - Deletions come last. A plan of up to 128 keys and 1 MiB is atomic, unless a key is skipped or
   is a Kubernetes object.
 - It needs a prefix that ends with a slash, and the permission to read all of it. It changes
@@ -361,6 +409,7 @@ class Import final : public v3::ClientCommand {
                  "  quoratectl import --flatten settings.yaml # db: {port: 1} gives db/port\n"
                  "  quoratectl import --prefix shop/ application.properties\n"
                  "  consul kv export | quoratectl import\n"
+                 "  quoratectl import config/ --exclude '*.md' --exclude test/\n"
                  "  quoratectl import config/ --prefix app/ --flatten --prune --diff  # review\n"
                  "  quoratectl import config/ --prefix app/ --flatten --prune --yes   # apply",
              .group = Group::key_value,
@@ -377,6 +426,16 @@ class Import final : public v3::ClientCommand {
                 "skip the keys that have a TTL or a lease");
     flags().add("ignore-leases", options_.source.ignores_leases,
                 "store keys that have a TTL or a lease as permanent keys");
+    // Not a list of FlagSet, which would split a file's name at its commas.
+    add_flag({.name = "exclude",
+              .type = "pattern",
+              .help = "in a directory, skip the files that match, such as '*.md'; may be repeated",
+              .set = [this](std::string_view pattern) -> Status {
+                if (pattern.empty()) return Error{Code::invalid_argument, "the pattern is empty"};
+                options_.excludes.emplace_back(pattern);
+                return {};
+              },
+              .text = [this] { return fmt::to_string(fmt::join(options_.excludes, " ")); }});
     options_.update.add_to(flags());
   }
 
@@ -404,7 +463,7 @@ Outcome<> Import::run(v3::Context& context, const std::vector<std::string>& args
   options_.path = args.empty() ? "-" : args[0];
   auto file = InputFile::open(options_.path);
   if (!file) return Failure{kExitError, file.error().message};
-  const auto files = find_source_files(options_.path);
+  const auto files = find_source_files(options_.path, options_.excludes);
   if (!files) {
     return Failure{files.error().code == Code::invalid_argument ? kExitBadInput : kExitError,
                    files.error().message, kNothingWritten};
@@ -412,6 +471,10 @@ Outcome<> Import::run(v3::Context& context, const std::vector<std::string>& args
   if (files->is_directory && *format) {
     return bad_args("in a directory, each file's name tells its format: omit --format");
   }
+  if (!files->is_directory && !options_.excludes.empty()) {
+    return bad_args("--exclude skips files of a directory; omit it, or name a directory");
+  }
+  options_.source.checks_size = !options_.update.is_diff;
   options_.source.prunes = options_.update.prunes;
   options_.source.is_pipe = files->is_pipe();
   options_.source.is_directory = files->is_directory;

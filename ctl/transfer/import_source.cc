@@ -1,11 +1,13 @@
 #include "ctl/transfer/import_source.h"
 
+#include <algorithm>
 #include <cctype>
 #include <filesystem>
 #include <ostream>
 
 #include <fmt/format.h>
 
+#include "common/text/shown.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/shell/io/transfer_progress.h"
 #include "ctl/transfer/batch_writer.h"
@@ -37,6 +39,17 @@ Error uncertain_end() {
           "json at both ends, or give a file"};
 }
 
+// One failure that prints them all, and has the first one's status. Requires: there is one at
+// least.
+Failure joined_failure(const std::vector<Failure>& failures, const std::string& last_lines) {
+  Failure all = failures.front();
+  for (std::size_t i = 1; i < failures.size(); ++i) {
+    all.after += "Error: " + failures[i].text + '\n' + failures[i].after;
+  }
+  all.after += last_lines;
+  return all;
+}
+
 // Reads and checks a whole file, and puts its entries into the spool.
 class FileCheck {
  public:
@@ -55,6 +68,11 @@ class FileCheck {
         pipe_progress_{err} {}
 
   Outcome<SourceFacts> run();
+  [[nodiscard]] const Entry& largest() const { return largest_; }
+  // The file's size with its aliases resolved, or that of its keys and values if that is more.
+  [[nodiscard]] std::uint64_t expanded_bytes() const {
+    return std::max(yaml_bytes_, entries_bytes_);
+  }
 
  private:
   Status read();
@@ -73,18 +91,22 @@ class FileCheck {
   DocumentCheck documents_;
   Problems problems_;
   SourceFacts facts_;
+  Entry largest_;
+  std::uint64_t yaml_bytes_ = 0;
+  std::uint64_t entries_bytes_ = 0;
   LineList nulls_;
   LineList variables_;
   LineList shell_syntax_;
 };
 
 Outcome<SourceFacts> FileCheck::run() {
-  facts_.largest_file = file_.name();
   const std::string section = first_ini_section(source_.peek());
   Status done = read();
   if (done) done = settle();
+  progress_.clear();
+  pipe_progress_.clear();
   if (spool_.count() == 0 && facts_.skipped == 0 && !flattener_.has_map()) {
-    facts_.empty_files.emplace(options_.prefix, file_.name());
+    facts_.empty_files.emplace(options_.prefix, shown(file_.name()));
   }
   if (!section.empty()) {
     const std::string cause = quoted_name(section) +
@@ -95,7 +117,7 @@ Outcome<SourceFacts> FileCheck::run() {
     if (done && problems_.is_empty()) {
       facts_.warnings.push_back(cause);
     } else if (done || done.error().code == Code::invalid_argument) {
-      return import_failure(file_.name(), {Code::invalid_argument, cause}, kNothingWritten);
+      return import_failure(file_.name(), {Code::invalid_argument, cause}, {});
     }
   }
   if (done && problems_.is_empty()) return std::move(facts_);
@@ -104,11 +126,7 @@ Outcome<SourceFacts> FileCheck::run() {
     failures.push_back(import_failure(file_.name(), {Code::invalid_argument, std::move(text)}, {}));
   }
   if (!done) failures.push_back(import_failure(file_.name(), done.error(), {}));
-  Failure failure = failures.front();
-  for (std::size_t i = 1; i < failures.size(); ++i)
-    failure.after += "Error: " + failures[i].text + '\n';
-  failure.after += kNothingWritten;
-  return failure;
+  return joined_failure(failures, {});
 }
 
 Status FileCheck::read() {
@@ -130,9 +148,10 @@ Status FileCheck::read() {
       format == Format::ndjson || dialect ? Shapes::records : Shapes::records_or_map, dialect,
       take_entry_, problems_};
   Events& events = options_.flattens ? static_cast<Events&>(flattener_) : builder;
-  Status done = !format || format == Format::yaml
-                    ? read_yaml(source_, events, format ? Certainty::named : Certainty::assumed)
-                    : read_json(source_, events);
+  Status done =
+      !format || format == Format::yaml
+          ? read_yaml(source_, events, format ? Certainty::named : Certainty::assumed, &yaml_bytes_)
+          : read_json(source_, events);
   const bool is_named_json = (options_.format ? options_.format : by_name) == Format::json;
   if (done && is_named_json && !source_.has_tokens()) {
     return bad_line(1, "the file has no JSON value; did the export fail? For no keys, write []");
@@ -180,6 +199,7 @@ Status FileCheck::take(Entry&& entry) {
     pipe_progress_.show("checked " + key_count_text(spool_.count()));
   }
   if (Status merged = documents_.add(entry); !merged) return merged;
+  entries_bytes_ += entry_bytes(entry);
   if (entry.key.empty()) return problems_.note(bad_line(entry.line, "the key is empty"));
   if (options_.skips_leased && (entry.had_lease || entry.ttl_seconds > 0)) {
     ++facts_.skipped;
@@ -200,7 +220,7 @@ Status FileCheck::take(Entry&& entry) {
   if (spool_.count() == 0) warn_of_joined_words(options_.prefix, entry.key, facts_);
   entry.key.insert(0, options_.prefix);
   Status added = spool_.add(entry);
-  if (entry_bytes(entry) > entry_bytes(facts_.largest)) facts_.largest = std::move(entry);
+  if (entry_bytes(entry) > entry_bytes(largest_)) largest_ = std::move(entry);
   return added;
 }
 
@@ -208,56 +228,93 @@ Status FileCheck::take(Entry&& entry) {
 class DirectoryCheck {
  public:
   // The arguments must outlive the check.
-  DirectoryCheck(const std::string& directory, const std::vector<SourceFile>& files,
+  DirectoryCheck(const std::string& directory, const SourceFiles& found,
                  const ImportOptions& options, browse::Store& store, Spool& spool)
-      : directory_{directory}, files_{files}, options_{options}, store_{store}, spool_{spool} {}
+      : directory_{directory}, found_{found}, options_{options}, store_{store}, spool_{spool} {}
 
   Outcome<SourceFacts> run(std::ostream& err);
 
  private:
+  // The largest entry of a file, without its value.
+  struct Largest {
+    Entry entry;
+    std::size_t bytes = 0;
+  };
+
   [[nodiscard]] std::string path_of(std::size_t number) const {
     return (std::filesystem::path{directory_} / files_[number].name).string();
   }
-  Outcome<> read(std::size_t number);
+  void refuse(const Error& error);
+  Outcome<> read_all(std::ostream& err);
+  Outcome<> read(InputFile& file, std::size_t number);
   Outcome<> flatten(InputFile& file, std::size_t number, const std::string& folder);
   Result<std::string> read_value(InputFile& file, std::uint64_t bytes);
   Status take(Entry&& entry, std::size_t number);
-  Outcome<> check_duplicates();
+  Status check_duplicates();
+  Status check_sizes();
 
   const std::string& directory_;
-  const std::vector<SourceFile>& files_;
+  const SourceFiles& found_;
+  const std::vector<SourceFile>& files_ = found_.files;
   const ImportOptions& options_;
   browse::Store& store_;
   Spool& spool_;
   SourceFacts facts_;
+  Expansion expansion_ = found_.expansion;
+  std::vector<Largest> largest_ = std::vector<Largest>(files_.size());
+  std::vector<Failure> refusals_;
 };
 
 Outcome<SourceFacts> DirectoryCheck::run(std::ostream& err) {
+  for (const Error& error : found_.refusals) refuse(error);
+  const Outcome<> read = read_all(err);
+  Status checked = read ? check_duplicates() : Status{};
+  if (read && checked && options_.checks_size) checked = check_sizes();
+  std::string last_lines = refusals_.empty() ? "" : "--exclude PATTERN skips files.\n";
+  if (!read) refusals_.push_back(read.error());
+  if (!checked) refuse(checked.error());
+  if (refusals_.empty()) return std::move(facts_);
+  return joined_failure(refusals_, last_lines.append(kNothingWritten));
+}
+
+void DirectoryCheck::refuse(const Error& error) {
+  refusals_.emplace_back(error.code == Code::invalid_argument ? kExitBadInput : kExitError,
+                         error.message);
+}
+
+// Goes on after a refused file. Any other failure, such as a full disk, would recur with each file.
+Outcome<> DirectoryCheck::read_all(std::ostream& err) {
   TransferProgress progress{"checking", Unit::bytes, err};
   std::uint64_t whole = 0;
   for (const SourceFile& file : files_) whole += file.bytes;
   std::uint64_t bytes = 0;
   for (std::size_t number = 0; number < files_.size(); bytes += files_[number++].bytes) {
     if (whole > 0) progress.show(bytes, whole);
-    if (const Outcome<> done = read(number); !done) return done.error();
+    auto file = InputFile::open(path_of(number));
+    if (!file) {
+      refuse(file.error());
+    } else if (Outcome<> done = read(*file, number); !done) {
+      if (done.error().status != kExitBadInput) return done;
+      refusals_.push_back(done.error());
+    }
+    if (const Status within = expansion_.check(path_of(number)); !within) {
+      return Failure{kExitBadInput, within.error().message};
+    }
   }
-  if (const Outcome<> unique = check_duplicates(); !unique) return unique.error();
-  return std::move(facts_);
+  return {};
 }
 
-Outcome<> DirectoryCheck::read(std::size_t number) {
-  auto file = InputFile::open(path_of(number));
-  if (!file) return Failure{kExitError, file.error().message, kNothingWritten};
+Outcome<> DirectoryCheck::read(InputFile& file, std::size_t number) {
   const std::string& name = files_[number].name;
   if (number == 0) warn_of_joined_words(options_.prefix, name, facts_);
   if (options_.flattens) {
     const std::string folder = flattened_folder(name);
-    if (!folder.empty()) return flatten(*file, number, folder);
+    if (!folder.empty()) return flatten(file, number, folder);
   }
-  auto value = read_value(*file, files_[number].bytes);
+  auto value = read_value(file, files_[number].bytes);
   const Status taken =
       value ? take({options_.prefix + name, std::move(*value)}, number) : Status{value.error()};
-  return taken ? Outcome<>{} : import_failure(file->name(), taken.error(), kNothingWritten);
+  return taken ? Outcome<>{} : import_failure(file.name(), taken.error(), {});
 }
 
 Outcome<> DirectoryCheck::flatten(InputFile& file, std::size_t number, const std::string& folder) {
@@ -265,10 +322,13 @@ Outcome<> DirectoryCheck::flatten(InputFile& file, std::size_t number, const std
   options.prefix += folder;
   Spool entries{spool_.directory()};
   std::ostream no_progress{nullptr};
-  auto found = read_source_file(file, options, store_, entries, no_progress);
+  FileCheck check{file, options, store_, entries, no_progress};
+  auto found = check.run();
+  expansion_.added_bytes +=
+      check.expanded_bytes() - std::min(check.expanded_bytes(), files_[number].bytes);
   if (!found) return found.error();
   for (const std::string& text : found->warnings) {
-    facts_.warnings.push_back(file.name() + ", " + text);
+    facts_.warnings.push_back(shown(file.name()) + ", " + text);
   }
   for (const auto& [list, size] : found->lists) facts_.lists[folder + list] = size;
   facts_.skipped += found->skipped;
@@ -276,7 +336,7 @@ Outcome<> DirectoryCheck::flatten(InputFile& file, std::size_t number, const std
   facts_.empty_files.merge(found->empty_files);
   const Status taken =
       entries.for_each([&](Entry&& entry) { return take(std::move(entry), number); });
-  return taken ? Outcome<>{} : import_failure(file.name(), taken.error(), kNothingWritten);
+  return taken ? Outcome<>{} : import_failure(file.name(), taken.error(), {});
 }
 
 // A file of gigabytes must not fill the memory, so the server is asked about growing sizes first.
@@ -292,45 +352,57 @@ Result<std::string> DirectoryCheck::read_value(InputFile& file, std::uint64_t by
   }
   auto value = file.read_rest(bytes);
   if (!value || value->size() == bytes) return value;
-  return Error{Code::aborted, file.name() + " has changed while it was read; try again"};
+  return Error{Code::aborted, shown(file.name()) + " has changed while it was read; try again"};
 }
 
 Status DirectoryCheck::take(Entry&& entry, std::size_t number) {
-  if (entry_bytes(entry) > entry_bytes(facts_.largest)) {
-    facts_.largest = entry;
-    facts_.largest_file = path_of(number);
+  if (entry_bytes(entry) > largest_[number].bytes) {
+    largest_[number] = {{entry.key, {}, entry.ttl_seconds, entry.line, false, number},
+                        entry_bytes(entry)};
   }
   entry.layer = number;
   entry.line = 0;  // later errors name no file
   return spool_.add(entry);
 }
 
-Outcome<> DirectoryCheck::check_duplicates() {
+// Refuses each pair of files once.
+Status DirectoryCheck::check_duplicates() {
   if (spool_.is_ascending()) return {};
+  if (Status sorted = spool_.sort(); !sorted) return sorted;
+  std::set<std::pair<std::uint64_t, std::uint64_t>> pairs;
   Entry last;
-  Status done = spool_.sort();
-  if (done) {
-    done = spool_.for_each([&](Entry&& entry) -> Status {
-      if (entry.key == last.key) {
-        return Error{
-            Code::already_exists,
-            fmt::format("{} and {} both give the key {}; remove it from one of them",
-                        path_of(last.layer), path_of(entry.layer), quoted_name(entry.key))};
-      }
-      last = std::move(entry);
-      return {};
-    });
+  return spool_.for_each([&](Entry&& entry) {
+    const auto [first, second] = std::minmax(last.layer, entry.layer);
+    if (entry.key == last.key && pairs.emplace(first, second).second) {
+      refusals_.emplace_back(
+          kExitBadInput,
+          fmt::format("{} and {} both give the key {}; remove it from one of them",
+                      shown(path_of(first)), shown(path_of(second)), quoted_name(entry.key)));
+    }
+    last = std::move(entry);
+    return Status{};
+  });
+}
+
+// Asks about the files from the largest entry downwards, until one fits.
+Status DirectoryCheck::check_sizes() {
+  std::ranges::stable_sort(largest_, std::greater{}, &Largest::bytes);
+  for (const Largest& largest : largest_) {
+    if (largest.bytes == 0) break;
+    Entry entry = largest.entry;
+    entry.value.resize(largest.bytes - entry.key.size());
+    Status fit = check_size(store_, entry);
+    if (fit || fit.error().code != Code::invalid_argument) return fit;
+    refusals_.push_back(import_failure(path_of(entry.layer), fit.error(), {}));
   }
-  if (done) return {};
-  return Failure{done.error().code == Code::already_exists ? kExitBadInput : kExitError,
-                 done.error().message, kNothingWritten};
+  return {};
 }
 
 }  // namespace
 
 Failure import_failure(const std::string& file, const Error& error, std::string after) {
   if (error.code != Code::invalid_argument) return {kExitError, error.message, std::move(after)};
-  return {kExitBadInput, file + ", " + error.message, std::move(after)};
+  return {kExitBadInput, shown(file) + ", " + error.message, std::move(after)};
 }
 
 std::string flattened_folder(const std::string& name) {
@@ -342,14 +414,19 @@ std::string flattened_folder(const std::string& name) {
 
 Outcome<SourceFacts> read_source_file(InputFile& file, const ImportOptions& options,
                                       browse::Store& store, Spool& spool, std::ostream& err) {
-  return FileCheck{file, options, store, spool, err}.run();
+  FileCheck check{file, options, store, spool, err};
+  auto facts = check.run();
+  if (!facts) return joined_failure({facts.error()}, kNothingWritten);
+  if (!options.checks_size || spool.count() == 0) return facts;
+  const Status fit = check_size(store, check.largest());
+  if (!fit) return import_failure(file.name(), fit.error(), kNothingWritten);
+  return facts;
 }
 
-Outcome<SourceFacts> read_source_directory(const std::string& directory,
-                                           const std::vector<SourceFile>& files,
+Outcome<SourceFacts> read_source_directory(const std::string& directory, const SourceFiles& found,
                                            const ImportOptions& options, browse::Store& store,
                                            Spool& spool, std::ostream& err) {
-  return DirectoryCheck{directory, files, options, store, spool}.run(err);
+  return DirectoryCheck{directory, found, options, store, spool}.run(err);
 }
 
 }  // namespace quorate::ctl::transfer

@@ -30,7 +30,8 @@ struct ImportOptions {
   bool flattens = false;
   bool skips_leased = false;
   bool ignores_leases = false;
-  bool prunes = false;  // then a source that may be incomplete is an error
+  bool prunes = false;       // then a source that may be incomplete is an error
+  bool checks_size = false;  // asks the server, by a write request that changes nothing
   bool is_pipe = false;
   bool is_directory = false;
 };
@@ -38,26 +39,23 @@ struct ImportOptions {
 // What the source has besides its entries.
 struct SourceFacts {
   std::vector<std::string> warnings;
-  ListSizes lists;  // their folders lack the prefix
-  Entry largest;
-  std::string largest_file;
+  ListSizes lists;                     // their folders lack the prefix
   std::uint64_t skipped = 0;           // for a lease
   std::set<std::string> skipped_keys;  // only for a prune
   // The flattened files of a directory that have neither a key nor a map, by the prefixes of their
   // keys.
-  std::multimap<std::string, std::string> empty_files;
+  std::map<std::string, std::string> empty_files;
 };
 
 // The folder that --flatten makes of a directory's file: "db/" for db.yaml. Empty for other files.
 [[nodiscard]] std::string flattened_folder(const std::string& name);
 
-// These two put the entries into `spool`. They ask `store` only whether very large values fit, and
+// These two put the entries into `spool`. They ask `store` only whether the largest values fit, and
 // show their progress on `err`.
 Outcome<SourceFacts> read_source_file(InputFile& file, const ImportOptions& options,
                                       browse::Store& store, Spool& spool, std::ostream& err);
-// Ensures: the spool is sorted.
-Outcome<SourceFacts> read_source_directory(const std::string& directory,
-                                           const std::vector<SourceFile>& files,
+// A failure names all files that are refused. Ensures: the spool is sorted.
+Outcome<SourceFacts> read_source_directory(const std::string& directory, const SourceFiles& found,
                                            const ImportOptions& options, browse::Store& store,
                                            Spool& spool, std::ostream& err);
 

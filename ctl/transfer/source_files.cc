@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <deque>
 #include <filesystem>
 #include <fstream>
 #include <sys/stat.h>
@@ -10,18 +11,25 @@
 #include <fmt/format.h>
 
 #include "common/text/go_text.h"
+#include "common/text/shown.h"
+#include "ctl/shell/text/pattern.h"
+#include "ctl/transfer/read/events.h"
 
 namespace quorate::ctl::transfer {
 namespace {
 
 using Path = std::filesystem::path;
+using Inode = std::pair<dev_t, ino_t>;
+
+// What a name counts towards the budget, so that links cannot repeat empty files without end.
+constexpr std::uint64_t kDirectoryEntryBytes = 1024;
 
 Error unreadable_path(const Path& path, int number) {
-  return {Code::unknown, fmt::format("cannot read {}: {}", path.string(), go_errno(number))};
+  return {Code::unknown, fmt::format("cannot read {}: {}", shown(path.string()), go_errno(number))};
 }
 
 Error unfit_path(const Path& path, std::string_view why) {
-  return {Code::invalid_argument, fmt::format("{} {}", path.string(), why)};
+  return {Code::invalid_argument, fmt::format("{} {}", shown(path.string()), why)};
 }
 
 SourceFile source_file(std::string name, const struct stat& facts) {
@@ -50,50 +58,123 @@ bool is_submodule(const Path& directory) {
   return false;
 }
 
+// A pattern of --exclude. Its slashes mean what they do in .gitignore.
+struct Exclusion {
+  Pattern pattern;
+  bool needs_directory = false;
+};
+
+Exclusion exclusion_of(std::string text) {
+  const bool needs_directory = text.ends_with('/');
+  if (needs_directory) text.pop_back();
+  if (text.find('/') == std::string::npos) {
+    text.insert(0, "**/");
+  } else if (text.starts_with('/') || text.starts_with("./")) {
+    text.erase(0, text.find('/') + 1);
+  }
+  return {Pattern{text}, needs_directory};
+}
+
 class DirectoryWalk {
  public:
-  explicit DirectoryWalk(Path real_root) : root_{std::move(real_root)} {}
-
-  // `folder` is the directory's path below the root, with a slash at its end.
-  Status add_directory(const Path& path, const struct stat& facts, const std::string& folder) {
-    const std::pair id{facts.st_dev, facts.st_ino};
-    if (std::ranges::count(open_, id) > 0) {
-      return unfit_path(path, "leads back to a directory that contains it; remove the link");
-    }
-    open_.push_back(id);
-    std::error_code error;
-    for (std::filesystem::directory_iterator each{path, error}, end; !error && each != end;
-         each.increment(error)) {
-      const std::string name = each->path().filename().string();
-      if (name.starts_with('.')) {
-        found_.hidden.insert(folder + name);
-      } else if (Status added = add(each->path(), folder + name); !added) {
-        return added;
-      }
-    }
-    open_.pop_back();
-    if (!error && std::filesystem::is_empty(path, error) && is_submodule(path)) {
-      found_.missing_submodules.push_back(folder);
-    }
-    return error ? unreadable_path(path, error.value()) : Status{};
+  DirectoryWalk(Path real_root, const std::vector<std::string>& excludes)
+      : root_{std::move(real_root)} {
+    for (const std::string& text : excludes) exclusions_.push_back(exclusion_of(text));
   }
 
-  SourceFiles take() {
+  // Links are followed last. The directory's own size is known by then, so the budget does not
+  // depend on the order in which the file system lists the names.
+  Result<SourceFiles> run(const Path& path, const struct stat& facts) {
+    note(add_directory(path, facts, ""));
+    for (; !links_.empty(); links_.pop_front()) {
+      const Link& link = links_.front();
+      open_ = link.open;
+      note(follow(link));
+      if (Status within = found_.expansion.check(link.path.string()); !within)
+        return within.error();
+    }
     std::ranges::sort(found_.files, {}, &SourceFile::name);
+    std::ranges::sort(found_.refusals, {}, &Error::message);
     return std::move(found_);
   }
 
  private:
+  struct Link {
+    Path path;
+    std::string name;
+    std::vector<Inode> open;  // the directories around it
+  };
+
+  void note(const Status& added) {
+    if (!added) found_.refusals.push_back(added.error());
+  }
+
+  // The sum that counts the content of this file or directory. Call once for each visit.
+  std::uint64_t& sum_for(const struct stat& facts) {
+    const bool is_new = visited_.emplace(facts.st_dev, facts.st_ino).second;
+    return is_new ? found_.expansion.own_bytes : found_.expansion.added_bytes;
+  }
+
+  // `folder` is the directory's path below the root, with a slash at its end.
+  Status add_directory(const Path& path, const struct stat& facts, const std::string& folder) {
+    const Inode id{facts.st_dev, facts.st_ino};
+    if (std::ranges::count(open_, id) > 0) {
+      return unfit_path(path, "leads back to a directory that contains it; remove the link");
+    }
+    open_.push_back(id);
+    std::uint64_t& sum = sum_for(facts);
+    bool has_git = false;
+    bool has_others = false;
+    std::error_code error;
+    for (std::filesystem::directory_iterator each{path, error}, end; !error && each != end;
+         each.increment(error)) {
+      const std::string name = each->path().filename().string();
+      sum += kDirectoryEntryBytes;
+      (name == ".git" ? has_git : has_others) = true;
+      if (name.starts_with('.')) {
+        found_.hidden.insert(folder + name);
+      } else if (!excludes(*each, folder + name)) {
+        note(add(each->path(), folder + name));
+      }
+    }
+    open_.pop_back();
+    if (error) return unreadable_path(path, error.value());
+    // A checkout that has failed leaves only .git.
+    if (!has_others && (has_git || is_submodule(path))) found_.missing_submodules.insert(folder);
+    return {};
+  }
+
+  // Notes the name if it is excluded.
+  bool excludes(const std::filesystem::directory_entry& entry, const std::string& name) {
+    return std::ranges::any_of(exclusions_, [&](const Exclusion& exclusion) {
+      if (!exclusion.pattern.matches(name)) return false;
+      std::error_code ignored;
+      const bool is_directory = entry.is_directory(ignored);
+      if (exclusion.needs_directory && !is_directory) return false;
+      found_.excluded.insert(is_directory ? name + '/' : name);
+      return true;
+    });
+  }
+
   Status add(const Path& path, std::string name) {
     struct stat facts {};
     if (::lstat(path.c_str(), &facts) != 0) return unreadable_path(path, errno);
-    if (S_ISLNK(facts.st_mode)) {
-      if (Status inside = check_link(path); !inside) return inside;
-      if (::stat(path.c_str(), &facts) != 0) return unreadable_path(path, errno);
-    }
+    if (!S_ISLNK(facts.st_mode)) return add_target(path, facts, std::move(name));
+    links_.push_back({path, std::move(name), open_});
+    return {};
+  }
+
+  Status follow(const Link& link) {
+    if (Status inside = check_link(link.path); !inside) return inside;
+    struct stat facts {};
+    if (::stat(link.path.c_str(), &facts) != 0) return unreadable_path(link.path, errno);
+    return add_target(link.path, facts, link.name);
+  }
+
+  Status add_target(const Path& path, const struct stat& facts, std::string name) {
     if (S_ISDIR(facts.st_mode)) return add_directory(path, facts, name + '/');
     if (!S_ISREG(facts.st_mode)) return unfit_path(path, "is neither a file nor a directory");
-    found_.files.push_back(source_file(std::move(name), facts));
+    sum_for(facts) += found_.files.emplace_back(source_file(std::move(name), facts)).bytes;
     return {};
   }
 
@@ -110,19 +191,31 @@ class DirectoryWalk {
       return name.native().starts_with('.') && !name.native().starts_with("..");
     };
     if (is_inside && std::none_of(below, target.end(), is_hidden)) return {};
-    return unfit_path(path,
-                      fmt::format("is a link to {}, which is {}; replace the link with a copy",
-                                  target.string(), is_inside ? "hidden" : "outside the directory"));
+    return unfit_path(
+        path, fmt::format("is a link to {}, which is {}; replace the link with a copy",
+                          shown(target.string()), is_inside ? "hidden" : "outside the directory"));
   }
 
   const Path root_;
-  std::vector<std::pair<dev_t, ino_t>> open_;  // the directories from the root inwards
+  std::vector<Exclusion> exclusions_;
+  std::vector<Inode> open_;  // the directories from the root inwards
+  std::set<Inode> visited_;
+  std::deque<Link> links_;  // those that are yet to be followed
   SourceFiles found_{.is_directory = true, .files = {}};
 };
 
 }  // namespace
 
-Result<SourceFiles> find_source_files(const std::string& path) {
+Status Expansion::check(const std::string& path) const {
+  if (!has_grown_too_much(added_bytes, own_bytes)) return {};
+  return unfit_path(
+      path,
+      "exceeds the directory's budget: links, YAML aliases and --flatten add more than "
+      "64 MiB and 100 times its size. Use fewer of them, or import it in parts");
+}
+
+Result<SourceFiles> find_source_files(const std::string& path,
+                                      const std::vector<std::string>& excludes) {
   struct stat facts {};
   if ((path == "-" ? ::fstat(STDIN_FILENO, &facts) : ::stat(path.c_str(), &facts)) != 0) {
     return unreadable_path(path, errno);
@@ -130,10 +223,9 @@ Result<SourceFiles> find_source_files(const std::string& path) {
   if (S_ISREG(facts.st_mode)) return SourceFiles{.files = {source_file(path, facts)}};
   if (!S_ISDIR(facts.st_mode) || path == "-") return SourceFiles{};
   std::error_code error;
-  DirectoryWalk walk{std::filesystem::canonical(path, error)};
+  DirectoryWalk walk{std::filesystem::canonical(path, error), excludes};
   if (error) return unreadable_path(path, error.value());
-  if (const Status walked = walk.add_directory(path, facts, ""); !walked) return walked.error();
-  return walk.take();
+  return walk.run(path, facts);
 }
 
 }  // namespace quorate::ctl::transfer

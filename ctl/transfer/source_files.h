@@ -20,19 +20,32 @@ struct SourceFile {
   friend bool operator==(const SourceFile&, const SourceFile&) = default;
 };
 
+// Links, YAML aliases and --flatten repeat names and data. A directory has one budget for them all.
+struct Expansion {
+  std::uint64_t own_bytes = 0;
+  std::uint64_t added_bytes = 0;
+
+  // Fails if the budget is exceeded. The error names `path` as the place where that has happened.
+  [[nodiscard]] Status check(const std::string& path) const;
+};
+
 struct SourceFiles {
   bool is_directory = false;
-  std::vector<SourceFile> files;   // by their names. A pipe has none.
-  std::set<std::string> hidden{};  // the paths of the files and directories that were skipped
+  std::vector<SourceFile> files;     // by their names. A pipe has none.
+  std::set<std::string> hidden{};    // the paths of the files and directories that were skipped
+  std::set<std::string> excluded{};  // the same for --exclude; a directory ends with a slash
   // The folders of git's submodules that are not checked out. Each ends with a slash.
-  std::vector<std::string> missing_submodules{};
+  std::set<std::string> missing_submodules{};
+  std::vector<Error> refusals{};  // one for each path that cannot be imported
+  Expansion expansion{};          // by links
 
   [[nodiscard]] bool is_pipe() const { return !is_directory && files.empty(); }
 };
 
-// The path "-" is standard input. Within a directory, names that begin with a dot are skipped. Any
-// other name must lead to a file or a directory inside it that is not hidden, and each directory
-// must be readable.
-Result<SourceFiles> find_source_files(const std::string& path);
+// The path "-" is standard input. Within a directory, names that begin with a dot are skipped, and
+// so are the paths that match one of `excludes`. Any other name must lead to a file or a readable
+// directory inside it that is not hidden, or else it gets a refusal.
+Result<SourceFiles> find_source_files(const std::string& path,
+                                      const std::vector<std::string>& excludes);
 
 }  // namespace quorate::ctl::transfer

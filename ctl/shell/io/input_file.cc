@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "common/text/go_text.h"
+#include "common/text/shown.h"
 
 namespace quorate::ctl {
 namespace {
@@ -15,7 +16,7 @@ namespace {
 Error unreadable_input(const std::string& name) {
   const int number = errno;
   return {number == ENOENT ? Code::not_found : Code::unknown,
-          "cannot read " + name + ": " + go_errno(number)};
+          "cannot read " + shown(name) + ": " + go_errno(number)};
 }
 
 }  // namespace

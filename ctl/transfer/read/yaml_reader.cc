@@ -340,6 +340,9 @@ class YamlReader {
     const Status clear = parser_.check_format();
     return clear ? parsed : clear;
   }
+  [[nodiscard]] std::uint64_t expanded_bytes() const {
+    return has_aliases_ ? expanded_.bytes() : 0;
+  }
 
  private:
   Status read_documents() {
@@ -491,8 +494,11 @@ class YamlReader {
 
 }  // namespace
 
-Status read_yaml(TextSource& source, Events& events, Certainty certainty) {
-  const Status parsed = YamlReader{source, events, certainty}.read_all();
+Status read_yaml(TextSource& source, Events& events, Certainty certainty,
+                 std::uint64_t* expanded_bytes) {
+  YamlReader reader{source, events, certainty};
+  const Status parsed = reader.read_all();
+  if (expanded_bytes != nullptr) *expanded_bytes = reader.expanded_bytes();
   return source.status() ? parsed : source.status();
 }
 

@@ -1,13 +1,12 @@
-"""`import DIRECTORY`, and --diff and --prune of `import` and `cp`. A prune deletes what the source
-lacks, and nothing else."""
+"""--diff and --prune of `import` and `cp`. A prune deletes only what the source lacks."""
 
 import json
-import os
 import pathlib
 import re
 import subprocess
 
-from browse_case import WAIT_SECONDS, BrowseCase, Terminal
+from browse_case import WAIT_SECONDS, Terminal
+from files_case import FILES, FLAT, FilesCase
 from support.cases.shared_server import main
 from support.cluster import form, kept_in_sight, leader_of, start_all
 from support.cluster_member import ClusterMember
@@ -17,8 +16,6 @@ from support.etcd import ETCD
 from support.relay import Relay
 from support.waiting import wait_for
 
-FILES = {"db.yaml": "port: 5432\nhosts: [a, b]\n", "motd": "hello\n"}
-FLAT = {"app/db/port": "5432", "app/db/hosts/0": "a", "app/db/hosts/1": "b", "app/motd": "hello\n"}
 PLAN = ["create app/db/hosts/1", "change app/db/port", "delete app/a", "delete app/z"]
 
 
@@ -34,117 +31,6 @@ class HookedRelay(Relay):
             if not self.is_client(source):
                 self.hook()
             yield chunk
-
-
-class FilesCase(BrowseCase):
-    def setUp(self):
-        super().setUp()
-        self.root = pathlib.Path(self.directory, "config")
-        self.root.mkdir()
-        self.load = ["import", self.root, "--prefix=app/", "--flatten"]
-        self.prune = [*self.load, "--prune"]
-
-    def write(self, files):
-        for name, content in files.items():
-            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
-            (self.root / name).write_bytes(content.encode(errors="surrogateescape"))
-
-    def pairs(self):
-        return {key.decode(): value.decode(errors="surrogateescape")
-                for key, (value, _) in self.stored().items()}
-
-    def drift(self):
-        """The store differs from the files as PLAN says. Returns the revision."""
-        self.write(FILES)
-        for key, value in (FLAT | {"app/db/port": "1", "app/a": "x", "app/z": "y"}).items():
-            self.put(key, value)
-        return self.delete("app/db/hosts/1")
-
-    def unchanged_by(self, *words, status=1, **options):
-        """Returns standard error."""
-        before = self.revision()
-        done = run_ctl(*self.command(*words)[1:], status=status, env=self.environment,
-                       timeout=WAIT_SECONDS, **options)
-        self.assertEqual(self.revision(), before)
-        return done.stderr
-
-
-class Directories(FilesCase):
-    def test_paths_are_keys_and_bytes_are_values(self):
-        files = FILES | {"a/b/raw": "\ufeff\r\n\0\udcff", "empty": "", "a.b": "1", "größe": "2"}
-        self.write(files | {".git/config": "", "a/.env": "A=1"})
-        self.assertEqual(self.lines("import", self.root, "--prefix=app/"),
-                         ["imported 6 keys: 6 created, 0 changed, 0 unchanged; "
-                          "2 hidden files or directories skipped"])
-        self.assertEqual(self.pairs(), {"app/" + name: value for name, value in files.items()})
-        again = self.json("import", f"{self.root}/", "--prefix=app/")
-        self.assertEqual((again["unchanged"], again["hidden"]), (6, 2))
-
-    def test_flatten_makes_a_folder_of_each_known_format(self):
-        raw = {"x.toml": "a = 1", "x.ndjson": "{}", "x.yaml.gz": "z", "x.env.local": "A=1"}
-        self.write(FILES | raw | {"s/a.v1.JSON": '{"b": {"c": 1}}', "s/p.properties": "a.b=2\r\n",
-                                  "prod.env": "\ufeffA=3\nA=4", "db.yml": "user: ann"})
-        self.assertIn("prod.env, line 1: a later line", self.run_ctl(*self.load).stderr)
-        self.assertEqual(self.pairs(), FLAT | {"app/" + name: raw[name] for name in raw} | {
-            "app/s/a.v1/b/c": "1", "app/s/p/a.b": "2", "app/prod/A": "4", "app/db/user": "ann"})
-        self.write({"db.yaml": "hosts: [a]", "prod.env": ""})
-        self.assertEqual(self.json(*self.load)["deleted"], 1)
-        self.assertEqual(self.pairs()["app/db/port"], "5432")
-
-    def test_a_mounted_config_map(self):
-        self.write({"..2026_12_24/db.yaml": FILES["db.yaml"], "..2026_12_24/s/motd": "hi"})
-        (self.root / "..data").symlink_to("..2026_12_24")
-        for name in ("db.yaml", "s"):
-            (self.root / name).symlink_to("..data/" + name)
-        link = pathlib.Path(self.directory, "link")
-        link.symlink_to(self.root)
-        self.lines("import", link, "--flatten")
-        self.assertEqual(sorted(self.pairs()), ["db/hosts/0", "db/hosts/1", "db/port", "s/motd"])
-
-    def test_a_bad_file_stops_everything(self):
-        self.drift()
-        pathlib.Path(self.directory, "config2").write_text("secret")
-        self.write({".git/config": "token", "s/.env": "token"})
-        for name, make, expected in (
-            ("out", lambda path: path.symlink_to("../config2"), "outside the directory"),
-            ("up", lambda path: path.symlink_to(".."), "outside the directory"),
-            ("git", lambda path: path.symlink_to(".git/config"), "which is hidden"),
-            ("git", lambda path: path.symlink_to(".git"), "which is hidden"),
-            ("env", lambda path: path.symlink_to("s/.env"), "which is hidden"),
-            ("gone", lambda path: path.symlink_to("none"), "cannot be followed"),
-            ("loop", lambda path: path.symlink_to("."), "leads back"),
-            ("pipe", os.mkfifo, "neither a file nor a directory"),
-            ("z.yaml", lambda path: path.write_text("a: [1"), "z.yaml, line"),
-            ("z.yaml", lambda path: path.write_text("- a"), "change the file's extension"),
-            ("z.yaml", lambda path: path.write_text("<<<<<<< HEAD\n=======\n"), "merge conflict"),
-            ("z.json", lambda path: path.write_text(""), "no JSON value"),
-            ("db.env", lambda path: path.write_text("port=1"), 'db.yaml both give .*"app/db/port"'),
-            ("large", lambda path: path.write_bytes(bytes(1_600_000)), "--max-request-bytes"),
-            ("huge", lambda path: (path.touch(), os.truncate(path, 1 << 36)), "request size limit"),
-        ):
-            with self.subTest(name):
-                make(self.root / name)
-                error = self.unchanged_by(*self.prune, "-y", status=3)
-                (self.root / name).unlink()
-                self.assertRegex(error, f"(?s)config/{name}.*Nothing was written")
-                self.assertRegex(error, expected)
-                self.assertNotIn("omit --flatten", error)
-
-    def test_an_unreadable_file_or_directory_stops_everything(self):
-        self.write({"s/k": "v"})
-        self.put("app/s/k")
-        before = self.drift()
-        # Without these capabilities, root obeys the modes.
-        capabilities = "-dac_override,-dac_read_search"
-        wrapper = ["setpriv", "--bounding-set=" + capabilities, "--inh-caps=" + capabilities]
-        for name, mode in (("s/k", 0), ("s", 0), ("s", 0o400), ("db.yaml", 0)):
-            (self.root / name).chmod(mode)
-            done = subprocess.run([*(wrapper if os.geteuid() == 0 else []),
-                                   *self.command(*self.prune, "-y")],
-                                  capture_output=True, text=True, check=False)
-            (self.root / name).chmod(0o700)
-            self.assertRegex(done.stderr, f"cannot read .*config/{name}.*: permission denied")
-            self.assertEqual((done.returncode, self.revision()), (1, before))
 
 
 class Prunes(FilesCase):
@@ -174,6 +60,40 @@ class Prunes(FilesCase):
         self.put_all([*kept, "app/.envy", "app/.gone", "app/s/.env"])
         self.assertEqual(self.json(*self.prune, "--yes")["deleted"], 3)
         self.assertEqual(self.pairs(), FLAT | dict.fromkeys(kept, "v"))
+
+    def test_a_prune_keeps_excluded_files_but_not_the_folders_of_imported_ones(self):
+        self.write(FILES | {"db.json": "{", "spring.yml": "- odd", "spring/x.yaml": "k: v",
+                            "docs/a": "new", "notes": "new"})
+        (self.root / "gone").symlink_to("none")
+        kept = ["app/spring/port", "app/spring.yml", "app/db.json", "app/docs/a", "app/docs/b",
+                "app/notes", "app/spring/x/k"]
+        self.put_all([*kept, "app/db/old", "app/spring/x/old", "app/notes/old", "app/docs"])
+        words = [*self.prune, *(f"--exclude={each}" for each in (
+            "*.json", "spring.yml", "docs", "notes", "gone"))]
+        done = self.json(*words, "-y")
+        self.assertEqual((done["excluded"], done["spared"], done["deleted"]), (5, 6, 4))
+        self.assertEqual(self.pairs(), FLAT | dict.fromkeys(kept, "v"))
+        self.lines(*words, "--diff")
+
+    def test_a_prune_fails_if_another_client_has_made_the_prefix_differ(self):
+        self.write({".hidden": ""})
+        for key, write in (
+            ("app/motd", lambda key: self.put(key, "theirs")), ("app/motd", self.delete),
+            ("app/motd", lambda key: self.put(key, FLAT[key], self.grant())),
+            ("app/db/hosts/0", self.delete), ("app/0", self.put), ("app/zz", self.put),
+            (None, lambda _: (self.put("app/lock", "held", self.grant()), self.put("app/.hidden"),
+                              self.put("app/motd", FLAT["app/motd"]), self.put("apple"))),
+        ):
+            with self.subTest(key):
+                self.clear()
+                self.drift()
+                terminal = self.terminal(*self.prune)
+                terminal.await_text("[y/N]")
+                write(key)
+                status, screen = terminal.finish("y\n")
+                self.assertEqual(status, 1 if key else 0, screen)
+                self.assertIn(f"{key} differs from the directory" if key else "imported 4", screen)
+                self.assertIn("has the state before this import", screen)
 
     def test_diff_prints_what_the_diff_command_prints_afterwards(self):
         for more in ([], ["--prune"]):
@@ -276,6 +196,8 @@ class Prunes(FilesCase):
             self.assertRegex(self.unchanged_by(*self.prune, "-y"),
                              '"app/shared/".*git submodule update --init')
         self.write({"shared/.git": "gitdir: elsewhere"})
+        self.assertIn("is not checked out", self.unchanged_by(*self.prune, "-y"))
+        self.write({"shared/.gitignore": ""})
         self.lines(*self.prune, "-y")
         self.assertEqual(self.pairs(), FLAT)
 
@@ -430,7 +352,20 @@ class Users(FilesCase):
         self.lines(*self.prune, "--diff", *reader)
 
 
+class UsersWithSmallTransactions(Users):
+    server_flags = ["--bcrypt-cost=4", "--max-txn-ops=3"]
+
+
 class Copies(FilesCase):
+    def test_a_promotion_fails_if_another_client_has_deleted_a_key(self):
+        self.put_all(["staging/same", "staging/new", "prod/same"])
+        terminal = self.terminal("cp", "--prefix", "staging/", "prod/", "--prune")
+        terminal.await_text("[y/N]")
+        self.delete("prod/same")
+        status, screen = terminal.finish("y\n")
+        self.assertEqual(status, 1)
+        self.assertIn("prod/same differs from the source", screen)
+
     def test_a_promotion(self):
         self.put_all(["staging/same", "staging/new", "staging/changed", "prod/same", "prod/old"])
         self.put("prod/lock", "held", self.grant())

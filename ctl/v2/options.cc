@@ -1,5 +1,8 @@
 #include "ctl/v2/options.h"
 
+#include <optional>
+#include <utility>
+
 #include "common/cli/respell.h"
 #include "common/text/go_text.h"
 #include "ctl/shell/text/typed_seconds.h"
@@ -49,7 +52,7 @@ std::vector<std::string> flags_first(const cli::Command& command,
                                      const std::vector<std::string>& words) {
   std::vector<std::string> front;
   std::vector<std::string> back;
-  bool may_be_value = false;
+  std::optional<cli::Flag> open_flag;  // the last word, if it is a flag without "="
   for (std::size_t i = 0; i < words.size(); ++i) {
     const std::string& word = words[i];
     if (word == "--") {
@@ -57,12 +60,11 @@ std::vector<std::string> flags_first(const cli::Command& command,
       back.insert(back.end(), words.begin() + static_cast<std::ptrdiff_t>(i) + 1, words.end());
       break;
     }
-    if (may_be_value) {
+    const auto before = std::exchange(open_flag, std::nullopt);
+    auto flag = before && !before->is_bool() ? std::nullopt : cli::find_go_flag(command, word);
+    if (before || flag) {
       front.push_back(word);
-      may_be_value = false;
-    } else if (cli::find_go_flag(command, word)) {
-      front.push_back(word);
-      may_be_value = word.find('=') == std::string::npos;
+      if (word.find('=') == std::string::npos) open_flag = std::move(flag);
     } else {
       back.push_back(word);
     }

@@ -45,7 +45,8 @@ class Options {
 };
 
 // Moves all known flags to the front, where Go's rules find them. The word after a flag moves
-// too, even if the flag takes no value: `ls /a --sort /b` lists /b, as in etcdctl.
+// too, even if the flag takes no value: `ls /a --sort /b` lists /b, as in etcdctl. A flag after
+// such a switch stays a flag, and brings its own value.
 [[nodiscard]] std::vector<std::string> flags_first(const cli::Command& command,
                                                    const std::vector<std::string>& words);
 

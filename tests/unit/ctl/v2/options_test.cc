@@ -66,6 +66,8 @@ TEST_CASE("known flags move to the front, together with their values") {
         Words{"--ttl", "5", "/a", "-x"});
   CHECK(flags_first(declared.command, {"/a", "--ttl", "-5"}) == Words{"--ttl", "-5", "/a"});
   CHECK(flags_first(declared.command, {"/a", "--sort", "/b"}) == Words{"--sort", "/b", "/a"});
+  CHECK(flags_first(declared.command, {"/a", "--sort", "--ttl", "5"}) ==
+        Words{"--sort", "--ttl", "5", "/a"});
   CHECK(flags_first(declared.command, {"/a", "--sort=true", "/b"}) ==
         Words{"--sort=true", "/a", "/b"});
   CHECK(flags_first(declared.command, {"/a", "--", "--sort"}) == Words{"--", "/a", "--sort"});

@@ -1,3 +1,4 @@
+#include <filesystem>
 #include <limits>
 #include <optional>
 #include <ostream>
@@ -8,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "common/boltfile/trailer.h"
 #include "common/error_cause.h"
 #include "common/fs/durable.h"
 #include "common/fs/scratch_directory.h"
@@ -41,20 +43,25 @@ Failure failed(const Error& error) {
   return {kExitError, error.message};
 }
 
-// Scripts for etcdutl may look for its messages about a wrong or missing hash, so they follow ours.
-std::string etcdutl_line(const Error& error) {
-  return error.cause == ErrorCause::snapshot_hash ? "Error: " + error.message + '\n' : "";
+// Scripts for etcdutl look for its error about a wrong or missing hash. If `error` is that one, it
+// comes first, and our diagnosis follows on a line of its own.
+Failure failed_with_hash(const Error& error, const Error& diagnosis) {
+  if (error.cause != ErrorCause::snapshot_hash) return failed(diagnosis);
+  return {kExitError, error.message, diagnosis.message + '\n'};
 }
 
-// A file whose first pages are corrupt is refused before the restore checks its hash.
+// A file whose first pages are corrupt is refused before the restore checks its hash. If such a
+// file has no hash, etcdutl's error would mislead: --skip-hash-check cannot make it readable.
 Failure failed_source(const Error& error, const std::string& argument,
                       const SourceOptions& options) {
+  std::error_code ignored;
   if (error.code != Code::data_loss || options.skips_hash_check ||
-      source_kind(argument) != SourceKind::file) {
+      source_kind(argument) != SourceKind::file ||
+      !boltfile::has_trailer(std::filesystem::file_size(argument, ignored))) {
     return failed(error);
   }
   const auto file = datadir::SnapshotFile::open(argument, datadir::HashCheck::on);
-  return {kExitError, error.message, etcdutl_line(file.error())};
+  return failed_with_hash(file.error(), error);
 }
 
 // Reports a wrong or missing hash as the other commands do.
@@ -63,7 +70,7 @@ Failure failed_file(const Error& error, const SnapshotSource& source,
   const bool may_be_of_hash = error.code == Code::data_loss && !options.skips_hash_check;
   const Status intact = may_be_of_hash ? source.check_hash() : Status{};
   if (intact || intact.error().code != Code::data_loss) return failed(source.named(error));
-  return {kExitError, intact.error().message, etcdutl_line(error)};
+  return failed_with_hash(error, intact.error());
 }
 
 class SnapshotRestore final : public Command {

@@ -198,12 +198,14 @@ class WrongSources(SlipCase):
                 "snapshot get x.log k", "log --from-file x.log", "undo k -y --from-file x.log")]
             runs.append(run_ctl("hashkv", "x.log", program=self.file("etcdutl"), status=1,
                                 cwd=self.directory))
-            # A restore adds etcdutl's error after the diagnosis.
-            errors = {next(line for line in done.stderr.splitlines() if line.startswith("Error: "))
-                      for done in runs}
+            # A restore may print etcdutl's error first.
+            errors = {done.stderr.splitlines()[-1].removeprefix("Error: ") for done in runs}
             with self.subTest(diagnosis, size=len(content)):
                 self.assertEqual(len(errors), 1, errors)
-                self.assertRegex(errors.pop(), f"^Error: x.log.*{diagnosis}")
+                self.assertRegex(errors.pop(), f"^x.log.*{diagnosis}")
+                self.assertEqual({done.stderr.count("Error: ") for done in runs}, {1})
+                if diagnosis.startswith(("is empty", "is not", "is truncated")):
+                    self.assertNotIn("--skip-hash-check", runs[1].stderr)
         self.assertFalse(self.file("default.etcd").exists())
 
     def test_a_restore_adds_the_words_of_etcdutl_about_the_hash(self):
@@ -220,7 +222,7 @@ class WrongSources(SlipCase):
             self.file("x.db").write_bytes(content)
             with self.subTest(name):
                 self.assertRegex(self.line("snapshot restore x.db", 1).stderr,
-                                 f"(?m)^Error: x.db .*corrupt.*\nError: {words}")
+                                 f"(?m)^Error: {words}.*\nx.db .*corrupt")
 
     def test_a_copy_that_is_only_a_link_is_named_as_one(self):
         self.file("db").symlink_to("../elsewhere/table.db")

@@ -7,7 +7,7 @@
 namespace quorate {
 
 // The newest etcd release whose interfaces we serve completely.
-inline constexpr std::string_view kApiVersion = "3.7.1";
+inline constexpr std::string_view kApiVersion = "3.7.5";
 // Members older than this cannot take part. A new cluster has this version until its leader has
 // heard from all members.
 inline constexpr std::string_view kMinClusterVersion = "3.0.0";

@@ -21,7 +21,7 @@ constexpr const char* kClientName = "etcdctl";
 std::string versions(const std::string& program) {
   const bool is_utility = program == kUtilityName;
   std::string text = is_utility ? program : kClientName;
-  text += " version: 3.7.1\nAPI version: 3.7\n";
+  text += " version: " + std::string{kApiVersion} + "\nAPI version: 3.7\n";
   if (program == kClientName || is_utility) return text;
   return text + "quoratectl version: " + std::string{project_version()} + "\n";
 }

@@ -251,7 +251,7 @@ Report statuses_report(const ByEndpoint<pb::StatusResponse>& list) {
       lines.quoted("StorageVersion", s.storageversion()).add("DBSize", s.dbsize());
       lines.add("DBSizeInUse", s.dbsizeinuse()).add("DBSizeQuota", s.dbsizequota());
       lines.add("Leader", s.leader()).add("IsLearner", s.islearner());
-      lines.add("RaftIndex", s.raftindex()).add("RaftTerm", s.raftterm());
+      lines.add("RaftIndex", s.raftindex());
       lines.add("RaftAppliedIndex", s.raftappliedindex());
       lines.add("Errors", fmt::format("[{}]", fmt::join(s.errors(), " ")));
       lines.quoted("Endpoint", endpoint);

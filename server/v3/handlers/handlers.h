@@ -33,7 +33,7 @@ struct HandlerSources {
   std::function<net::ResponderPtr(const net::RequestHead&, net::ExchangePtr)> more{};
 };
 
-// {"etcdserver":"3.7.1","etcdcluster":"3.7.0","storage":"3.7.0"}
+// {"etcdserver":"3.7.5","etcdcluster":"3.7.0","storage":"3.7.0"}
 // As with etcd, "storage" is missing if the reported release is older than 3.6.
 [[nodiscard]] std::string version_body(const Services& services);
 

@@ -100,10 +100,10 @@ class Readiness(MemberCase):
         *first, last = self.initial_members()
         for member, systemd in [(member, self.spawn_as_service(member)) for member in first]:
             self.await_ready(systemd)
-            self.assertEqual(version_of(member), {"etcdserver": "3.7.1", "etcdcluster": "3.0.0",
+            self.assertEqual(version_of(member), {"etcdserver": "3.7.5", "etcdcluster": "3.0.0",
                                                   "storage": "unknown"})
         self.await_ready(self.spawn_as_service(last))
-        self.assertEqual(version_of(last), {"etcdserver": "3.7.1", "etcdcluster": "3.7.0",
+        self.assertEqual(version_of(last), {"etcdserver": "3.7.5", "etcdcluster": "3.7.0",
                                             "storage": "3.7.0"})
 
 

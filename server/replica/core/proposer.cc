@@ -117,17 +117,21 @@ void Proposer::admit(CommandHeader header, Request request, std::string_view wir
   const std::uint64_t cost = space_cost(request);
   Status admitted = core_.lifecycle.is_stopped() ? Status{etcd_error::kStopped()}
                                                  : check_anonymous(header.who, request);
-  if (admitted) admitted = quota.check_deletes(request);
-  const bool waits = quota.must_wait(cost);
-  if (admitted && !waits && !quota.take_disk_space(cost)) admitted = kNoDiskSpace();
-  if (admitted && !waits && !quota.has_space_for(cost)) {
-    return quota.refuse(std::move(request), std::move(done));
+  bool waits = false;
+  if (admitted) {
+    const auto space = quota.admit(request, cost);
+    if (!space) {
+      admitted = space.error();
+    } else if (*space == SpaceGate::Admitted::never) {
+      return quota.refuse(std::move(request), std::move(done));
+    } else {
+      waits = *space == SpaceGate::Admitted::after_waiting;
+    }
   }
   const std::size_t entry_bytes = encoded_size(header, request, wire.size());
   if (admitted && entry_bytes > core_.config.request_bytes_max)
     admitted = etcd_error::kRequestTooLarge();
   if (admitted) admitted = has_capacity();
-  if (admitted && quota.is_held_back(request)) admitted = etcd_error::kNoSpace();
   if (!admitted) return done(Command{std::move(header), std::move(request), {}}, admitted.error());
   enqueue(make_command(std::move(header), std::move(request), wire, core_.clock.wall()),
           std::move(done), repeat);

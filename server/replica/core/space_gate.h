@@ -11,16 +11,13 @@ namespace quorate::replica {
 
 class SpaceGate {
  public:
-  enum class Admitted : std::uint8_t { at_once, after_waiting };
+  enum class Admitted : std::uint8_t { at_once, after_waiting, never };
 
   virtual ~SpaceGate() = default;
-  [[nodiscard]] virtual bool has_space_for(std::uint64_t cost) const = 0;
-  [[nodiscard]] virtual bool is_held_back(const Request& request) const = 0;
-  [[nodiscard]] virtual bool must_wait(std::uint64_t cost) const = 0;
-  [[nodiscard]] virtual Status check_deletes(const Request& request) const = 0;
-  [[nodiscard]] virtual bool take_disk_space(std::uint64_t cost) = 0;
-  // Checks a v2 request against the quota and the disk, and reserves disk space for it. A refusal
-  // raises no alarm.
+  // Checks a v3 request against the quota and the disk. `cost` comes from space_cost(). The caller
+  // passes the request on to hold() or refuse(), unless it is admitted at once or fails.
+  [[nodiscard]] virtual Result<Admitted> admit(const Request& request, std::uint64_t cost) = 0;
+  // The same for a v2 request. Its refusal is an error, and raises no alarm.
   [[nodiscard]] virtual Result<Admitted> admit(const v2store::Command& request) = 0;
   // Raises this member's NOSPACE alarm, then fails the request. A learner raises no alarm: the
   // cluster does not depend on it, so its quota must not stop the clients of other members.

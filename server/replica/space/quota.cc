@@ -30,24 +30,20 @@ void Quota::set_disk(const DiskReading& reading) {
     disk_limit_ = std::max(std::exchange(last_disk_limit_, disk_.limit_bytes), disk_.limit_bytes);
   }
   const auto is_refused = [&](const Waiting& each) {
-    if (!exceeds_disk(each.cost)) return false;
-    if (each.arrival == disk_measurements_) {
-      wants_disk_measured_ = true;
-      return false;
-    }
-    if (!compacts_by_size() || !disk_.backend_bytes) return true;
-    const std::int64_t used = flusher_.size().used_bytes;
-    const StoreUse now{.disk = {used + *disk_.backend_bytes, used, disk_bytes_for(each.cost)},
-                       .file_system_bytes = disk_.file_system_bytes,
-                       .thresholds = core_.config.space};
-    return !now.can_make_disk_space(is_history_spent_);
+    const Verdict verdict = judge(each, Moment::disk_measured);
+    if (verdict == Verdict::wait_for_measurement) wants_disk_measured_ = true;
+    return verdict == Verdict::no_disk;
   };
   for (auto& [command, done] : take_waiting(is_refused)) done(command, kNoDiskSpace());
 }
 
-void Quota::set_history_spent(bool is_so) {
-  is_history_spent_ = is_so;
-  if (is_so && is_awaited()) wants_disk_measured_ = true;
+bool Quota::can_make_disk_space(std::int64_t cost) const {
+  if (!compacts_by_size() || !disk_.backend_bytes) return false;
+  const std::int64_t used = flusher_.size().used_bytes;
+  const StoreUse now{.disk = {used + *disk_.backend_bytes, used, disk_bytes_for(cost)},
+                     .file_system_bytes = disk_.file_system_bytes,
+                     .thresholds = core_.config.space};
+  return now.can_make_disk_space(decision_.is_history_spent);
 }
 
 // The backend writes a delete's tombstones in one transaction, which needs their size twice and a
@@ -68,11 +64,13 @@ bool Quota::exceeds_disk(std::int64_t cost) const {
   return std::cmp_less(disk_.put_bytes / kCopiesOnDisk, cost);
 }
 
-bool Quota::take_disk_space(std::uint64_t cost) {
-  if (cost == 0) return true;
-  if (disk_space_ / kCopiesOnDisk < cost) return false;
-  disk_space_ -= cost * kCopiesOnDisk;
-  return true;
+// Unlike exceeds_disk(), this counts what the writes since the measurement have taken.
+bool Quota::has_disk_space_for(std::int64_t cost) const {
+  return std::cmp_greater_equal(disk_space_ / kCopiesOnDisk, cost);
+}
+
+void Quota::take_disk_space(std::int64_t cost) {
+  disk_space_ -= std::min(disk_space_, static_cast<std::uint64_t>(cost) * kCopiesOnDisk);
 }
 
 bool Quota::is_below_quota(std::int64_t bytes, std::uint64_t cost) const {
@@ -118,12 +116,16 @@ Result<Quota::Admitted> Quota::admit(const v2store::Command& request) {
   if (!leaves_disk_to_v3(cost) && grows()) return kNoDiskSpace();
   const std::int64_t nodes = flusher_.v2_node_bytes();
   const std::int64_t bytes = compacts_by_size() ? std::max(v3_bytes(), nodes) : charged_bytes();
-  const bool fits_quota = is_below_quota(bytes, cost);
-  if ((fits_quota && take_disk_space(cost)) || !grows()) return Admitted::at_once;
-  const bool may_wait = compacts_by_size() && is_below_quota(nodes, cost) &&
-                        !exceeds_disk(static_cast<std::int64_t>(cost));
-  if (may_wait && must_wait(cost)) return Admitted::after_waiting;
-  return disk_space_ / kCopiesOnDisk < cost ? kNoDiskSpace() : etcd_error::kNoSpace();
+  const bool fits_disk = has_disk_space_for(static_cast<std::int64_t>(cost));
+  if (fits_disk && is_below_quota(bytes, cost)) {
+    take_disk_space(static_cast<std::int64_t>(cost));
+    return Admitted::at_once;
+  }
+  if (!grows()) return Admitted::at_once;
+  if (compacts_by_size() && is_below_quota(nodes, cost) && judge_arrival(cost) == Verdict::wait) {
+    return Admitted::after_waiting;
+  }
+  return fits_disk ? etcd_error::kNoSpace() : kNoDiskSpace();
 }
 
 // The disk may be smaller than the quota. While authentication is on, the v2 store may grow only as
@@ -135,9 +137,17 @@ bool Quota::leaves_disk_to_v3(std::uint64_t cost) const {
   return taken + cost * kCopiesOnDisk < disk_space_;
 }
 
-// needs_space() ignores puts in nested transactions, so they are refused here.
-bool Quota::is_held_back(const Request& request) const {
-  return has_alarm() && !needs_space(request) && space_cost(request) > 0;
+Result<Quota::Admitted> Quota::admit(const Request& request, std::uint64_t cost) {
+  if (Status fits = check_deletes(request); !fits) return fits.error();
+  if (cost == 0) return Admitted::at_once;
+  const Verdict verdict = judge_arrival(cost);
+  if (verdict == Verdict::no_disk) return kNoDiskSpace();
+  if (verdict == Verdict::no_quota) return Admitted::never;
+  if (verdict != Verdict::go) return Admitted::after_waiting;
+  // Applying refuses the other puts during an alarm, but not those in nested transactions.
+  if (has_alarm() && !needs_space(request)) return etcd_error::kNoSpace();
+  take_disk_space(static_cast<std::int64_t>(cost));
+  return Admitted::at_once;
 }
 
 bool Quota::has_alarm() const {
@@ -218,17 +228,51 @@ void Quota::refuse(Request refused, CommandDone done) {
 
 // ---- Writes that wait
 
-// A write that fits joins the queue too. release() decides in the same turn whether it may pass.
-//
-// A waiting write causes a compaction of the whole cluster's history. A learner that is a quarter
-// over its quota has a smaller one than the leader, so it refuses the write instead.
-bool Quota::must_wait(std::uint64_t cost) const {
-  if (cost == 0) return false;
-  const bool awaits_compaction = !has_space_for(cost) && compacts_by_size();
-  if (awaits_compaction && is_learner() && is_far_over_quota()) return false;
-  return (is_awaited() || awaits_compaction || disk_space_ / kCopiesOnDisk < cost ||
-          is_burst(core_.proposer.pending_bytes())) &&
-         !has_alarm();
+// The first case that applies decides. `flying_bytes` are those of the writes in flight.
+Quota::Verdict Quota::judge(const Write& write, Moment moment, std::size_t flying_bytes) const {
+  const bool is_new = moment == Moment::arrival;
+  const bool fits_quota = has_space_for(static_cast<std::uint64_t>(write.cost));
+  // The write may borrow from the reserve what the passing writes have taken from it. Otherwise a
+  // trickle of them would keep it waiting for ever on a disk that has just enough space. No space
+  // is left after such a loan, so each measurement allows only one.
+  const bool fits_disk = has_disk_space_for(write.cost - write.passed_bytes);
+
+  // During an alarm, no write waits. Nor does one that would cost the whole cluster its history for
+  // a learner's smaller quota.
+  const bool is_too_small =
+      !fits_quota && is_learner() && is_far_over_quota() && compacts_by_size();
+  if (is_new && (has_alarm() || is_too_small)) {
+    if (!fits_disk) return Verdict::no_disk;
+    return fits_quota ? Verdict::go : Verdict::no_quota;
+  }
+  // The write would not fit even without any history.
+  if (moment == Moment::history_measured && write.cost >= decision_.capacity_bytes) {
+    return Verdict::no_quota;
+  }
+  if (exceeds_disk(write.cost)) {
+    // Space may have been freed since the last measurement began.
+    if (write.arrival == disk_measurements_) return Verdict::wait_for_measurement;
+    // Neither a compaction nor the vacuum will free enough.
+    if (moment == Moment::disk_measured && !can_make_disk_space(write.cost))
+      return Verdict::no_disk;
+    return Verdict::wait;
+  }
+  // Writes keep their order. release() decides in the same turn whether this one may pass.
+  if (is_new && is_awaited()) return Verdict::wait;
+  // Only an operator can make space.
+  if (!fits_quota && !compacts_by_size()) return Verdict::no_quota;
+  // The waiting write causes a compaction, or the measurement that refuses it.
+  if (!fits_quota && !write.is_admitted) return Verdict::wait;
+  // Earlier writes have taken the disk's space until its next measurement.
+  if (!fits_disk) return Verdict::wait;
+  // The writes in flight must end first.
+  if (is_burst(flying_bytes)) return Verdict::wait;
+  return Verdict::go;
+}
+
+Quota::Verdict Quota::judge_arrival(std::uint64_t cost) const {
+  return judge({static_cast<std::int64_t>(cost), disk_measurements_}, Moment::arrival,
+               core_.proposer.pending_bytes());
 }
 
 bool Quota::is_pressing() const {
@@ -238,12 +282,12 @@ bool Quota::is_pressing() const {
 }
 
 void Quota::hold(OwnProposal proposal, std::uint64_t cost) {
-  waiting_.push_back({std::move(proposal), static_cast<std::int64_t>(cost), disk_measurements_});
+  waiting_.push_back({{static_cast<std::int64_t>(cost), disk_measurements_}, std::move(proposal)});
   if (exceeds_disk(waiting_.back().cost)) wants_disk_measured_ = true;
 }
 
 std::vector<OwnProposal> Quota::release(Deadline now) {
-  if (has_alarm()) refuse_waiting(0);
+  if (has_alarm()) refuse_waiting([](const Waiting&) { return true; });
   std::vector<OwnProposal> released;
   std::size_t flying_bytes = core_.proposer.pending_bytes();
   for (const Waiting& each : waiting_) {
@@ -255,15 +299,17 @@ std::vector<OwnProposal> Quota::release(Deadline now) {
       continue;
     }
     Waiting& first = waiting_.front();
-    const auto cost = static_cast<std::uint64_t>(first.cost);
-    if (!compacts_by_size() && !exceeds_disk(first.cost) && !has_space_for(cost)) {
-      refuse_waiting(first.cost);
+    const Verdict verdict = judge(first, Moment::first_in_queue, flying_bytes);
+    if (verdict == Verdict::no_quota) {
+      refuse_waiting([cost = first.cost](const Waiting& each) { return each.cost >= cost; });
       break;
     }
-    const bool fits = (first.is_admitted || has_space_for(cost)) && !is_burst(flying_bytes) &&
-                      take_disk_space_for(first);
-    if (!fits && !first.proposal.deadline.has_come(now)) break;
-    if (fits) flying_bytes += first.proposal.proposal.data.size();
+    if (verdict == Verdict::go) {
+      take_disk_space(first.cost);
+      flying_bytes += first.proposal.proposal.data.size();
+    } else if (!first.proposal.deadline.has_come(now)) {
+      break;
+    }
     released.push_back(std::move(first.proposal));
     waiting_.pop_front();
   }
@@ -280,25 +326,12 @@ std::optional<OwnProposal> Quota::take_passing() {
       waiting_, [&](const Waiting& each) { return each.cost < limits.small_write_bytes; });
   if (small == waiting_.end()) return std::nullopt;
   if (first.passed_bytes + small->cost > limits.passing_bytes_max) return std::nullopt;
-  if (!take_disk_space(static_cast<std::uint64_t>(small->cost))) return std::nullopt;
+  if (!has_disk_space_for(small->cost)) return std::nullopt;
+  take_disk_space(small->cost);
   first.passed_bytes += small->cost;
   OwnProposal passing = std::move(small->proposal);
   waiting_.erase(small);
   return passing;
-}
-
-// The write may borrow from the reserve what the passing writes have taken from it. Otherwise a
-// trickle of them would keep it waiting for ever on a disk that has just enough space. No space is
-// left after such a loan, so each measurement allows only one.
-bool Quota::take_disk_space_for(const Waiting& first) {
-  if (exceeds_disk(first.cost)) return false;
-  if (std::cmp_less(disk_space_ / kCopiesOnDisk, first.cost - first.passed_bytes)) return false;
-  disk_space_ -= std::min(disk_space_, static_cast<std::uint64_t>(first.cost) * kCopiesOnDisk);
-  return true;
-}
-
-void Quota::admit_first() {
-  if (is_awaited()) waiting_.front().is_admitted = true;
 }
 
 bool Quota::withdraw(RequestId id) {
@@ -318,15 +351,35 @@ std::vector<PendingCommands::Entry> Quota::take_waiting(
   return taken;
 }
 
-void Quota::refuse_waiting(std::int64_t cost_min) {
-  const auto is_too_large = [cost_min](const Waiting& each) { return each.cost >= cost_min; };
-  for (auto& [command, done] : take_waiting(is_too_large)) {
+void Quota::refuse_waiting(FunctionRef<bool(const Waiting&)> is_refused) {
+  for (auto& [command, done] : take_waiting(is_refused)) {
     if (std::holds_alternative<V2CommandPtr>(command.request)) {
       done(command, etcd_error::kNoSpace());
     } else {
       refuse(std::move(command.request), std::move(done));
     }
   }
+}
+
+// ---- Compaction by size
+
+void Quota::set_decision(const SizeDecision& decision, const StoreUse& measured) {
+  decision_ = decision;
+  if (decision.compact_at && core_.config.is_compaction_default) {
+    default_compaction_ = *decision.compact_at;
+  }
+  if (decision.is_history_spent && is_awaited()) wants_disk_measured_ = true;
+  // A write that came later may follow a delete that the measurement lacks.
+  if (measured.quota.wanted_bytes == 0 || use().quota.wanted_bytes == 0) return;
+  refuse_waiting([this](const Waiting& each) {
+    return judge(each, Moment::history_measured) == Verdict::no_quota;
+  });
+  if (decision.admits_one && is_awaited()) waiting_.front().is_admitted = true;
+}
+
+void Quota::expire_decision(const StoreUse& use) {
+  if (!use.is_nearly_full(Limit::quota)) decision_.is_mostly_live = false;
+  if (!use.is_nearly_full(Limit::disk)) decision_.is_history_spent = false;
 }
 
 StoreUse Quota::use() const {

@@ -1,5 +1,7 @@
 // Refuses requests that would exceed the quota, or fill a disk that is nearly full.
 //
+// judge() in quota.cc lists why a write waits or is refused.
+//
 // A v3 write that the disk's last measurement has no space for waits here. Only a measurement that
 // began after its arrival refuses it. With compacts_by_size(), a write beyond the quota or
 // the disk also waits until a compaction has freed space, or it is known that none can.
@@ -41,13 +43,10 @@ class Quota final : public SpaceGate {
  public:
   Quota(const Core& core, const BackendFlusher& flusher) : core_{core}, flusher_{flusher} {}
 
-  // Checks a v3 request against the quota. `cost` comes from space_cost().
-  [[nodiscard]] bool has_space_for(std::uint64_t cost) const override;
+  [[nodiscard]] bool has_space_for(std::uint64_t cost) const;  // within the quota
+  [[nodiscard]] Result<Admitted> admit(const Request& request, std::uint64_t cost) override;
   [[nodiscard]] Result<Admitted> admit(const v2store::Command& request) override;
   void refuse(Request refused, CommandDone done) override;
-  // True if any member has a NOSPACE alarm, and the request adds data that applying would not
-  // refuse.
-  [[nodiscard]] bool is_held_back(const Request& request) const override;
   // A learner warns while its data exceeds its quota, even if it has no clients.
   void tick();
   // True if this member compacts by size now. A compaction applies to the whole cluster, so the
@@ -56,26 +55,23 @@ class Quota final : public SpaceGate {
 
   // ---- Writes that wait
 
-  // If not, the caller reserves the write's disk space. Otherwise release() does.
-  [[nodiscard]] bool must_wait(std::uint64_t cost) const override;
   void hold(OwnProposal proposal, std::uint64_t cost) override;
   [[nodiscard]] bool is_awaited() const override { return !waiting_.empty(); }
   // True if a compaction by size must not wait for slow readers.
   [[nodiscard]] bool is_pressing() const;
   [[nodiscard]] std::vector<OwnProposal> release(Deadline now) override;
   bool withdraw(RequestId id) override;
-  void admit_first();  // even beyond the quota
-  // Refuses those that cost `cost_min` or more with NOSPACE.
-  void refuse_waiting(std::int64_t cost_min);
+
+  // ---- Compaction by size
+
   [[nodiscard]] StoreUse use() const;
-  // The last SizeDecision::is_mostly_live, while this member measures its history.
-  [[nodiscard]] bool is_mostly_live() const { return is_mostly_live_; }
-  void set_mostly_live(bool is_so) { is_mostly_live_ = is_so; }
+  // Lets the waiting writes learn of a decision. `measured` is the use for which it was made.
+  void set_decision(const SizeDecision& decision, const StoreUse& measured);
+  // A decision holds only while its limit is nearly full.
+  void expire_decision(const StoreUse& use);
+  [[nodiscard]] bool is_mostly_live() const { return decision_.is_mostly_live; }
   // The revision of this member's last compaction by default. A client's may come just after it.
   [[nodiscard]] Revision default_compaction() const { return default_compaction_; }
-  void set_default_compaction(Revision at) { default_compaction_ = at; }
-  // The last SizeDecision::is_history_spent, while the disk is nearly full.
-  void set_history_spent(bool is_so);
 
   // ---- The disk
 
@@ -85,22 +81,32 @@ class Quota final : public SpaceGate {
   void set_disk(const DiskReading& reading);  // ends that measurement
   // Fails for a large delete whose tombstones the disk cannot take. Walks the delete's ranges if
   // the disk is too small for a delete of all keys.
-  [[nodiscard]] Status check_deletes(const Request& request) const override;
+  [[nodiscard]] Status check_deletes(const Request& request) const;
   [[nodiscard]] bool is_disk_full() const { return disk_.put_bytes == 0; }
-  // Reserves disk space for a request. If there is too little, reserves nothing and returns false.
-  [[nodiscard]] bool take_disk_space(std::uint64_t cost) override;
 
  private:
-  struct Waiting {
-    OwnProposal proposal;
+  struct Write {
     std::int64_t cost;
     std::uint64_t arrival;          // the number of disk measurements that had begun
     std::int64_t passed_bytes = 0;  // of the small writes that have passed it while it was first
-    bool is_admitted = false;
+    bool is_admitted = false;       // even beyond the quota
   };
+  struct Waiting : Write {
+    OwnProposal proposal;
+  };
+  // When a write is judged. Only a fresh measurement ends its hope for space.
+  enum class Moment : std::uint8_t { arrival, first_in_queue, disk_measured, history_measured };
+  enum class Verdict : std::uint8_t { go, wait, wait_for_measurement, no_disk, no_quota };
 
+  [[nodiscard]] Verdict judge(const Write& write, Moment moment,
+                              std::size_t flying_bytes = 0) const;
+  [[nodiscard]] Verdict judge_arrival(std::uint64_t cost) const;
+  [[nodiscard]] bool can_make_disk_space(std::int64_t cost) const;
+  [[nodiscard]] bool has_disk_space_for(std::int64_t cost) const;
+  void take_disk_space(std::int64_t cost);
+  // Refuses the waiting writes with NOSPACE.
+  void refuse_waiting(FunctionRef<bool(const Waiting&)> is_refused);
   [[nodiscard]] std::optional<OwnProposal> take_passing();
-  [[nodiscard]] bool take_disk_space_for(const Waiting& first);
   [[nodiscard]] std::vector<PendingCommands::Entry> take_waiting(
       FunctionRef<bool(const Waiting&)> is_taken);
   [[nodiscard]] std::int64_t disk_bytes_for(std::int64_t cost) const;
@@ -121,8 +127,7 @@ class Quota final : public SpaceGate {
   std::vector<PendingCommands::Entry> refused_;  // they wait until the alarm is applied
   std::deque<Waiting> waiting_;
   Revision default_compaction_{};
-  bool is_mostly_live_ = false;
-  bool is_history_spent_ = false;
+  SizeDecision decision_;  // the last one
   bool wants_disk_measured_ = false;
   std::uint64_t next_warning_tick_ = 0;
   std::uint64_t disk_measurements_ = 0;  // that have begun

@@ -32,8 +32,7 @@ void SizeCompactor::end_turn() {
   StoreUse use = quota_.use();
   const bool is_leader = core_.consensus.node().role() == raft::Role::leader;
   if (!is_leader && use.quota.wanted_bytes == 0) use.quota = {};
-  if (!use.is_nearly_full(Limit::quota)) quota_.set_mostly_live(false);
-  if (!use.is_nearly_full(Limit::disk)) quota_.set_history_spent(false);
+  quota_.expire_decision(use);
   const auto is_nearly_full = [&](Limit limit) { return use.is_nearly_full(limit); };
   if (std::ranges::any_of(kAllLimits, is_nearly_full) && is_due(use)) measure(use);
 }
@@ -98,14 +97,8 @@ void SizeCompactor::walk() {
 void SizeCompactor::decide(const MeasuredHistory& history) {
   const Clock::Steady begun = std::exchange(measurement_, std::nullopt).value().begun;
   const SizeDecision decision = decide_by_size(measured_, history);
-  quota_.set_mostly_live(decision.is_mostly_live);
-  quota_.set_history_spent(decision.is_history_spent);
-  // A write that came later may follow a delete that the measurement lacks.
-  const bool still_waits = measured_.quota.wanted_bytes > 0 && quota_.use().quota.wanted_bytes > 0;
-  if (still_waits) quota_.refuse_waiting(decision.capacity_bytes);
-  if (still_waits && decision.admits_one) quota_.admit_first();
+  quota_.set_decision(decision, measured_);
   if (decision.compact_at) {
-    if (core_.config.is_compaction_default) quota_.set_default_compaction(*decision.compact_at);
     measured_ = {};
     core_.log.info("the history is near a limit", {{"limit", limit_name(decision.limit)}});
     return auto_compact(core_, *decision.compact_at, "size",

@@ -105,7 +105,7 @@ TEST_CASE("under compaction by size, a put waits for a full disk until the histo
     member.measure(0, -1);
     CHECK((put->error() == "none yet") == compacts_by_size);
 
-    member.quota().set_history_spent(true);
+    member.quota().set_decision({.is_history_spent = true}, {});
     member.measure(0, -1);
     CHECK(put->error() == kNoDiskSpace().message);
   }

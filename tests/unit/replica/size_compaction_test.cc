@@ -351,7 +351,8 @@ TEST_CASE("a write that no compaction can help raises the alarm, and ends the ot
   FullMember member;
   const auto large = member.put("large", std::string(2000, 'v'));
   const auto small = member.put("small", "v");
-  member.replica->quota().refuse_waiting(2000);
+  Quota& quota = member.replica->quota();
+  quota.set_decision({.capacity_bytes = 2000}, quota.use());
   CHECK(small->error() == "none yet");
   member.run();
   CHECK(large->error() == "etcdserver: mvcc: database space exceeded");

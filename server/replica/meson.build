@@ -80,6 +80,7 @@ replica_lib = static_library(
   'space/defragmenter.cc',
   'space/history_walk.cc',
   'space/quota.cc',
+  'space/recent_puts.cc',
   'space/size_compaction.cc',
   'space/size_compactor.cc',
   'space/space_alarm.cc',

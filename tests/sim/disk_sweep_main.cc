@@ -5,15 +5,15 @@
 //      data, its repack, the WAL, the reserve and twice the floor.
 //
 // The rule is the real one. The store is only numbers, and the model around it measures the disk
-// as the server does: once in each step, and the limit falls only after two readings. The seed
-// chooses how long the compactions take. size_main.cc has the real index, with a small store.
+// as the server does: once in each step. The seed chooses how long the compactions take.
+// size_main.cc has the real index, with a small store.
 #include <algorithm>
 #include <deque>
 #include <optional>
 #include <string>
 
 #include "common/rng.h"
-#include "server/replica/space/size_compaction.h"
+#include "server/replica/space/recent_puts.h"
 #include "tests/sim/seed_loop.h"
 
 namespace quorate::sim {
@@ -56,15 +56,16 @@ class Machine {
   Machine(const Situation& situation, Rng& rng) : s_{situation}, rng_{rng} {
     // A store that fits starts with its data. Large deletes begin with all of it, and remove it.
     live_bytes_ = std::min(s_.live_bytes, std::max<std::int64_t>(limit_at(0), 0));
-    earlier_limit_ = limit_at(0);
   }
 
   // Returns true if promise 2 applied, and the disk needed a compaction.
   bool run() {
     for (int step = 0; step < kSteps; ++step) {
       const std::int64_t limit = limit_at(step);
+      const std::int64_t before = used_bytes();
       write(limit);
-      compact(std::max(std::exchange(earlier_limit_, limit), limit));
+      recent_.note(revision_, {used_bytes() - before}, limit);
+      compact(limit);
     }
     return has_space() && has_cut_;
   }
@@ -145,7 +146,7 @@ class Machine {
     if (!is_pressing && !now.has_moved_since(measured_)) return;
     replica::HistorySizes sizes{revision_};
     for (const Obsolete& each : history_) sizes.add(each.at, each.bytes);
-    const replica::SizeDecision decision = decide_by_size(now, {sizes, sizes});
+    const replica::SizeDecision decision = decide_by_size(recent_.guard(now), {sizes, sizes});
     is_history_spent_ = decision.is_history_spent;
     measured_ = decision.compact_at ? StoreUse{} : now;
     compact_at_ = decision.compact_at;
@@ -161,7 +162,7 @@ class Machine {
   std::int64_t history_bytes_ = 0;
   std::deque<Obsolete> history_;
   Revision revision_{1};
-  std::int64_t earlier_limit_ = 0;
+  replica::RecentPuts recent_;
   StoreUse measured_;
   std::optional<Revision> compact_at_;
   std::int64_t steps_left_ = 0;  // of that compaction

@@ -15,6 +15,7 @@
 #include "common/page_fill.h"
 #include "common/rng.h"
 #include "server/replica/space/history_walk.h"
+#include "server/replica/space/recent_puts.h"
 #include "tests/sim/seed_loop.h"
 #include "tests/sim/size_maintenance.h"
 
@@ -193,7 +194,10 @@ class World {
 
   void put(const std::string& key, std::int64_t value_bytes) {
     const RowNumber row = add_row(value_bytes);
+    const std::int64_t memory_bytes = use().memory.used_bytes;
     index_.put(key, revision_, row);
+    const std::int64_t growth = std::max<std::int64_t>(use().memory.used_bytes - memory_bytes, 0);
+    recent_.note(revision_, {row_bytes(value_bytes), growth}, disk_limit_);
     live_bytes_ += row_bytes(value_bytes) - std::exchange(live_[key], row_bytes(value_bytes));
   }
 
@@ -201,6 +205,7 @@ class World {
     const auto key = any_key();
     const RowNumber row = add_row(0);
     index_.remove(key->first, revision_, row);
+    recent_.note(revision_, {}, disk_limit_);
     live_bytes_ -= key->second;
     live_.erase(key);
   }
@@ -234,7 +239,7 @@ class World {
     if (proposals_.empty()) is_proposing_ = false;
     const StoreUse now = use();
     if (is_proposing_ || (wanted_bytes_ == 0 && !now.has_moved_since(measured_))) return true;
-    const SizeDecision decision = decide_by_size(now, measure());
+    const SizeDecision decision = decide_by_size(recent_.guard(now), measure());
     measured_ = decision.compact_at ? StoreUse{} : now;
     if (decision.compact_at) propose(now, decision.limit, *decision.compact_at);
     if (decision.admits_one) put("admitted", std::exchange(wanted_bytes_, 0) - row_bytes(0));
@@ -304,6 +309,7 @@ class World {
   Rng rng_;
   bool traces_;
   mvcc::KeyIndex index_;
+  replica::RecentPuts recent_;
   std::vector<std::uint32_t> value_sizes_{0};  // by row
   std::map<std::string, std::int64_t> live_;   // the bytes of each key's row
   Revision revision_{1};

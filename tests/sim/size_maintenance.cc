@@ -28,7 +28,7 @@
 #include "common/rng.h"
 #include "common/space_thresholds.h"
 #include "server/backend/space_scheduler.h"
-#include "server/replica/space/size_compaction.h"
+#include "server/replica/space/recent_puts.h"
 
 namespace quorate::sim {
 namespace {
@@ -195,6 +195,7 @@ class Member {
     if (std::exchange(wanted_bytes_, 0) > 0) return false;
     file_.live += bytes;
     if (!is_new) remove(bytes);
+    recent_.note(revision_, {bytes}, use(0).disk.limit_bytes);
     const std::int64_t reused = std::min(bytes, file_.free_pages);
     file_.free_pages -= reused;
     file_.held -= std::min(bytes - reused, file_.held);
@@ -237,11 +238,12 @@ class Member {
 
   void compact_by_size() {
     const replica::StoreUse now = use(wanted_bytes_);
+    recent_.note(revision_, {}, now.disk.limit_bytes);
     if (!now.is_nearly_full(replica::Limit::disk)) is_history_spent_ = false;
     if (file_.doomed > 0 || !now.is_nearly_full(replica::Limit::disk)) return;
     replica::HistorySizes sizes{revision_};
     for (const Obsolete& each : history_) sizes.add(each.at, each.bytes);
-    const replica::SizeDecision decision = decide_by_size(now, {sizes, sizes});
+    const replica::SizeDecision decision = decide_by_size(recent_.guard(now), {sizes, sizes});
     is_history_spent_ = decision.is_history_spent;
     if (!decision.compact_at) return;
     const std::int64_t floor = std::min(128 * kMB, (disk_bytes_ - file_.live - file_.gaps) / 8);
@@ -446,6 +448,7 @@ class Member {
   std::int64_t gap_percent_ = 0;  // of the bytes that a compaction deletes
 
   std::deque<Obsolete> history_;
+  replica::RecentPuts recent_;
   Revision revision_{1};
   bool is_history_spent_ = false;
   std::int64_t wanted_bytes_ = 0;  // by the put that waits

@@ -46,7 +46,6 @@ class World {
       : s_{scenario}, rng_{rng}, member_{options()}, free_bytes_{scenario.free_bytes} {
     member_.backend.size.used_bytes = kStoreBytes;
     member_.run();
-    for (int readings = 0; readings < 2; ++readings) report(UINT64_MAX);
   }
 
   void run() {
@@ -81,12 +80,8 @@ class World {
     if (s_.freed_bytes > 0) free_bytes_ += s_.freed_bytes - taken_bytes_;
     taken_bytes_ = 0;
     measured_bytes_ = std::max<std::int64_t>(free_bytes_, 0);
-    report(static_cast<std::uint64_t>(measured_bytes_));
-  }
-
-  void report(std::uint64_t put_bytes) {
     member_.replica->quota().begin_disk_measurement();
-    member_.replica->quota().set_disk({.put_bytes = put_bytes,
+    member_.replica->quota().set_disk({.put_bytes = static_cast<std::uint64_t>(measured_bytes_),
                                        .backend_bytes = -1,
                                        .limit_bytes = kStoreBytes,
                                        .file_system_bytes = 3 * kStoreBytes});

@@ -48,15 +48,13 @@ bool HistoryWalk::advance(const mvcc::KeyIndex& index) {
 void HistoryWalk::add_key(std::string_view key, const mvcc::KeyChanges& changes) {
   std::optional<Revision> next_change = std::exchange(seen_of_key_, std::nullopt);
   const Revision from = next_change ? next_change->prev() : newest_;
-  bool is_next_tombstone = false;
   --work_left_;
   changes.for_newest(from, compacted_, [&](const mvcc::KeyChanges::Change& change) {
-    if (work_left_ <= 0 && next_change && !is_next_tombstone && change.main() != *next_change) {
+    if (work_left_ <= 0 && next_change && change.main() != *next_change) {
       seen_of_key_ = next_change;
       return false;
     }
     const std::optional<Revision> later = std::exchange(next_change, change.main());
-    const bool is_deleted = std::exchange(is_next_tombstone, change.is_tombstone());
     if (!later && !change.is_tombstone()) return true;
     --work_left_;
     if (!is_in_sample(change.row())) return true;
@@ -64,8 +62,7 @@ void HistoryWalk::add_key(std::string_view key, const mvcc::KeyChanges& changes)
     if (change.is_tombstone()) dropped_at = std::min(dropped_at, change.main().next());
     const std::size_t index_bytes = sizeof change + (later ? 0 : entry_bytes(key, previous_key_));
     sample_.push_back({change.row(), dropped_at, static_cast<std::uint32_t>(key.size()),
-                       static_cast<std::uint32_t>(index_bytes), !change.is_tombstone(),
-                       is_deleted});
+                       static_cast<std::uint32_t>(index_bytes), !change.is_tombstone()});
     return true;
   });
 }
@@ -110,11 +107,8 @@ Result<MeasuredHistory> HistoryWalk::measure(const ReadValueSizes& read, std::in
     const auto value_bytes =
         std::min<std::uint64_t>(each.has_value ? *value_size++ : 0, value_bytes_max);
     const auto bytes = static_cast<std::int64_t>(pages.add_row(each.key_bytes + value_bytes));
-    // A deleted value counts together with its tombstone. Otherwise the rule would take the
-    // tombstones of a large delete for recent history, and drop the values that `undo` needs.
-    const Revision at = each.is_deleted ? each.dropped_at.next() : each.dropped_at;
-    if (bytes > 0) history.in_file.add(at, weight * bytes);
-    history.in_memory.add(at, weight * each.index_bytes + time_share);
+    if (bytes > 0) history.in_file.add(each.dropped_at, weight * bytes);
+    history.in_memory.add(each.dropped_at, weight * each.index_bytes + time_share);
   }
   return history;
 }

@@ -24,7 +24,6 @@ struct ObsoleteRow {
   std::uint32_t key_bytes = 0;
   std::uint32_t index_bytes = 0;  // the memory that the index frees with this row
   bool has_value = false;
-  bool is_deleted = false;  // the next change of its key is a tombstone
 };
 
 // Returns the sizes of the values of these rows, which ascend.

@@ -25,10 +25,6 @@ void Quota::set_disk(const DiskReading& reading) {
   if (std::cmp_less(disk_.put_bytes, core_.config.space.put_bytes_min)) disk_.put_bytes = 0;
   disk_space_ =
       disk_.put_bytes - std::min<std::uint64_t>(disk_.put_bytes, flusher_.unflushed_bytes());
-  // History is dropped for this limit, so two readings must agree.
-  if (disk_.is_periodic) {
-    disk_limit_ = std::max(std::exchange(last_disk_limit_, disk_.limit_bytes), disk_.limit_bytes);
-  }
   const auto is_refused = [&](const Waiting& each) {
     const Verdict verdict = judge(each, Moment::disk_measured);
     if (verdict == Verdict::wait_for_measurement) wants_disk_measured_ = true;
@@ -390,7 +386,7 @@ StoreUse Quota::use() const {
                              state.times().memory_bytes_from(state.store().compacted()) +
                              v2.bytes() + v2.size() * sizeof(v2store::Node);
   StoreUse use{.memory = {core_.config.index_bytes_max, static_cast<std::int64_t>(memory)},
-               .disk = {disk_limit_, size.used_bytes},
+               .disk = {disk_.limit_bytes, size.used_bytes},
                .gap_bytes = size.gap_bytes - excused_gap_bytes(),
                .file_system_bytes = disk_.file_system_bytes,
                .thresholds = core_.config.space};

@@ -35,7 +35,6 @@ struct DiskReading {
   std::int64_t limit_bytes = LimitUse::kUnlimited;
   std::int64_t capacity_bytes = LimitUse::kUnlimited;  // the same with the reserve
   std::int64_t file_system_bytes = 0;                  // the size of that disk
-  bool is_periodic = true;                             // only those count for compactions
 };
 
 // Thread: main.
@@ -133,8 +132,6 @@ class Quota final : public SpaceGate {
   std::uint64_t disk_measurements_ = 0;  // that have begun
   std::uint64_t disk_space_ = std::numeric_limits<std::uint64_t>::max();
   DiskReading disk_;  // before any reservation
-  std::int64_t disk_limit_ = LimitUse::kUnlimited;
-  std::int64_t last_disk_limit_ = LimitUse::kUnlimited;
 };
 
 }  // namespace quorate::replica

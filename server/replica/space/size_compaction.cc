@@ -61,13 +61,14 @@ std::optional<Revision> cut_for(const StoreUse& store, Limit limit,
 
   const std::int64_t missing = limit == Limit::memory ? store.memory.limit_bytes / 16 : 1 - free;
   const auto least = std::clamp<std::int64_t>(std::max(free / 2, missing), 1, history.bytes());
-  const auto [before, cut] = history.cuts_around(std::max(history.bytes() / 2, least));
-  const bool keeps_recent = history.bytes() - cut.freed_bytes > history.bytes() / 4;
-  if (!keeps_recent && before.freed_bytes >= least) return before.at;
-  if (!keeps_recent && !store.is_pressing(limit)) return {};
+  const Revision cut = history.cut_for(std::max(history.bytes() / 2, least));
+  if (const Revision cut_max = store.of(limit).cut_max; cut > cut_max) {
+    if (history.cut_for(least) <= cut_max) return cut_max;
+    if (!store.is_pressing(limit)) return {};
+  }
   // The newest revision's tombstones must stay, and keep their keys in memory. The values can go.
   const bool frees_values = limit != Limit::memory && measured.compacted < history.newest();
-  return frees_values ? std::min(cut.at, history.newest()) : cut.at;
+  return frees_values ? std::min(cut, history.newest()) : cut;
 }
 
 }  // namespace
@@ -125,15 +126,11 @@ void HistorySizes::add(Revision dropped_at, std::int64_t bytes) {
   bytes_ += bytes;
 }
 
-std::pair<HistorySizes::Cut, HistorySizes::Cut> HistorySizes::cuts_around(
-    std::int64_t bytes) const {
+Revision HistorySizes::cut_for(std::int64_t bytes) const {
   ENSURE(0 < bytes && bytes <= bytes_);
-  Cut before;
-  Cut enough;
-  for (auto group = freed_.begin(); enough.freed_bytes < bytes; ++group) {
-    before = std::exchange(enough, {group->first, enough.freed_bytes + group->second});
-  }
-  return {before, enough};
+  auto group = freed_.begin();
+  for (; group->second < bytes; ++group) bytes -= group->second;
+  return group->first;
 }
 
 SizeDecision decide_by_size(const StoreUse& use, const MeasuredHistory& history) {

@@ -18,16 +18,14 @@
 // the shortage, and the whole cluster would pay. The size of a large file system does not tell who
 // fills it. tests/sim/disk_sweep_main.cc checks what docs/limits.md promises of these rules.
 //
-// One revision may hold most of the history, as a large delete does. That is when people need
-// `undo`. So a compaction that would keep less than half of its share stops before that revision.
-// If that frees too little, none runs until the shortage is pressing.
+// A compaction stops before the recent revisions (recent_puts.h). If that frees too little, none
+// runs until the shortage is pressing.
 #pragma once
 
 #include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <utility>
 
 #include "common/id.h"
 #include "server/replica/base/thresholds.h"
@@ -49,6 +47,7 @@ struct LimitUse {
   std::int64_t limit_bytes = kUnlimited;  // negative if other files take the disk's reserve
   std::int64_t used_bytes = 0;
   std::int64_t wanted_bytes = 0;  // by the first write that waits for this space; 0: none waits
+  Revision cut_max{kUnlimited};   // only a pressing shortage compacts beyond this
 
   [[nodiscard]] std::int64_t free_bytes() const { return limit_bytes - used_bytes - wanted_bytes; }
 };
@@ -78,11 +77,6 @@ struct StoreUse {
 // The bytes that a compaction would free, for each revision.
 class HistorySizes {
  public:
-  struct Cut {
-    Revision at;
-    std::int64_t freed_bytes = 0;
-  };
-
   explicit HistorySizes(Revision newest) : newest_{newest} {}
 
   // `dropped_at`: the oldest revision at which a compaction frees these bytes. For the tombstones
@@ -90,9 +84,9 @@ class HistorySizes {
   void add(Revision dropped_at, std::int64_t bytes);
   [[nodiscard]] Revision newest() const { return newest_; }
   [[nodiscard]] std::int64_t bytes() const { return bytes_; }
-  // The last revision that frees less than this, and the first that frees enough. Either may be
-  // late by a sixteenth of its age. Requires: 0 < bytes <= bytes().
-  [[nodiscard]] std::pair<Cut, Cut> cuts_around(std::int64_t bytes) const;
+  // The first revision that frees this much. It may be late by a sixteenth of its age.
+  // Requires: 0 < bytes <= bytes().
+  [[nodiscard]] Revision cut_for(std::int64_t bytes) const;
 
  private:
   Revision newest_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/page_fill.h"
 #include "server/replica/core/consensus.h"
 #include "server/replica/core/reads.h"
 #include "server/replica/space/auto_compactor.h"
@@ -28,13 +29,31 @@ SizeCompactor::SizeCompactor(const Core& core, const Ports& ports, Quota& quota,
       installer_{installer} {}
 
 void SizeCompactor::end_turn() {
-  if (is_busy_ || sizes_ == nullptr || !quota_.compacts_by_size()) return;
+  if (sizes_ == nullptr || !core_.config.compacts_by_size) return;
   StoreUse use = quota_.use();
+  note_puts(use);
+  if (is_busy_ || !quota_.compacts_by_size()) return;
   const bool is_leader = core_.consensus.node().role() == raft::Role::leader;
   if (!is_leader && use.quota.wanted_bytes == 0) use.quota = {};
   quota_.expire_decision(use);
   const auto is_nearly_full = [&](Limit limit) { return use.is_nearly_full(limit); };
   if (std::ranges::any_of(kAllLimits, is_nearly_full) && is_due(use)) measure(use);
+}
+
+// The index does not tell which change has made it grow, so a turn's changes share its growth.
+void SizeCompactor::note_puts(const StoreUse& use) {
+  const Counters& counters = core_.state.counters();
+  const Totals now{static_cast<std::int64_t>(counters.puts),
+                   static_cast<std::int64_t>(counters.deletes),
+                   static_cast<std::int64_t>(counters.put_bytes), use.memory.used_bytes};
+  const Totals before = std::exchange(noted_, now);
+  RecentPuts::Bytes added;
+  if (const std::int64_t puts = now.puts - before.puts; puts > 0) {
+    const std::int64_t growth = std::max<std::int64_t>(now.memory_bytes - before.memory_bytes, 0);
+    added = {now.put_bytes - before.put_bytes + puts * std::int64_t{PageFill::kColumnBytes},
+             growth * puts / (puts + now.deletes - before.deletes)};
+  }
+  recent_.note(core_.state.store().revision(), added, use.disk.limit_bytes);
 }
 
 bool SizeCompactor::is_due(const StoreUse& use) const {
@@ -57,8 +76,11 @@ void SizeCompactor::measure(const StoreUse& use) {
   is_busy_ = true;
   measured_ = use;
   measured_revision_ = core_.state.store().revision();
-  measurement_ = Measurement{
-      core_.clock.now(), compacted, core_.reads.pins().take(), {measured_revision_, compacted}};
+  measurement_ = Measurement{core_.clock.now(),
+                             compacted,
+                             recent_.guard(use),
+                             core_.reads.pins().take(),
+                             {measured_revision_, compacted}};
   installer_.when_written([this] { walk(); });
 }
 
@@ -95,8 +117,8 @@ void SizeCompactor::walk() {
 }
 
 void SizeCompactor::decide(const MeasuredHistory& history) {
+  const SizeDecision decision = decide_by_size(measurement_.value().guarded, history);
   const Clock::Steady begun = std::exchange(measurement_, std::nullopt).value().begun;
-  const SizeDecision decision = decide_by_size(measured_, history);
   quota_.set_decision(decision, measured_);
   if (decision.compact_at) {
     measured_ = {};

@@ -11,6 +11,7 @@
 #include "server/replica/core/snapshot_installer.h"
 #include "server/replica/space/history_walk.h"
 #include "server/replica/space/quota.h"
+#include "server/replica/space/recent_puts.h"
 
 namespace quorate::replica {
 
@@ -24,13 +25,21 @@ class SizeCompactor {
   void end_turn();
 
  private:
+  struct Totals {
+    std::int64_t puts = 0;
+    std::int64_t deletes = 0;
+    std::int64_t put_bytes = 0;
+    std::int64_t memory_bytes = 0;
+  };
   struct Measurement {
     Clock::Steady begun;
     Revision compacted;
+    StoreUse guarded;
     ReadPin pin;
     HistoryWalk walk;  // goes to the port once it is done
   };
 
+  void note_puts(const StoreUse& use);
   [[nodiscard]] bool is_due(const StoreUse& use) const;
   void measure(const StoreUse& use);
   [[nodiscard]] bool goes_on();
@@ -44,6 +53,8 @@ class SizeCompactor {
   Quota& quota_;
   const BackendFlusher& flusher_;
   SnapshotInstaller& installer_;
+  RecentPuts recent_;
+  Totals noted_;  // at the end of the last turn
   std::optional<Measurement> measurement_;
   bool is_busy_ = false;     // it measures, or waits for its compaction's entry
   bool must_retry_ = false;  // after a rest, even if writes wait

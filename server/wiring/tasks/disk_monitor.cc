@@ -123,15 +123,14 @@ void DiskMonitor::tick() {
   end_turn();
 }
 
-// Only the measurements of ticks count as evidence for logs, leadership and compactions.
+// Only the measurements of ticks count as evidence for logs and leadership.
 void DiskMonitor::end_turn() {
   if (is_measuring_ || !(is_tick_due_ || replica_.quota().wants_disk_measured())) return;
   is_measuring_ = true;
   replica_.quota().begin_disk_measurement();
   worker_.post(
       [this, size = replica_.backend_size(), is_tick = std::exchange(is_tick_due_, false)] {
-        Space space = measure(size);
-        space.reading.is_periodic = is_tick;
+        const Space space = measure(size);
         const bool has_moved = is_tick && datadir::has_moved(data_layout(runtime_.config.member));
         runtime_.loop.post([this, space, is_tick, has_moved] {
           is_measuring_ = false;

@@ -215,7 +215,6 @@ class SizeCompactionTest(AccessCase):
         self.assertIn(BY_SIZE[0], findings(member)["alarm"])
         member.stop()
         member.spawn(BY_SIZE[0])
-        member.await_line("finished scheduled compaction")
         member.await_line("ready to serve", 2)
         run_ctl(endpoints(member), "alarm", "disarm", status=0)
         update(caller, 2 * PER_QUOTA)

@@ -6,6 +6,7 @@
 #include "common/rng.h"
 #include "server/replica/base/errors.h"
 #include "server/replica/space/history_walk.h"
+#include "server/replica/space/recent_puts.h"
 #include "tests/unit/common/test_seed.h"
 #include "tests/unit/replica/hand_member.h"
 
@@ -173,20 +174,71 @@ TEST_CASE("a write that waits gets more than half of the history if it needs mor
   CHECK(compacts_at(80, 20, 19) == 21);
 }
 
-TEST_CASE("a large delete stays until newer history or a write needs its space") {
-  const auto at = [](std::int64_t older, std::int64_t newer, std::int64_t wanted) {
-    HistorySizes history{Revision{4}};
-    if (older > 0) history.add(Revision{2}, older);
-    history.add(Revision{3}, 60);
-    if (newer > 0) history.add(Revision{4}, newer);
-    const LimitUse use{100, 10 + history.bytes(), wanted};
-    return decide_for_quota(use, history).compact_at.value_or(Revision{}).value();
+TEST_CASE("a delete in any number of steps stays until puts have taken a third of the space") {
+  for (const std::int64_t steps : {1, 40}) {
+    CAPTURE(steps);
+    const auto compacts_after = [&](std::int64_t puts, std::int64_t wanted = 0) {
+      RecentPuts recent;
+      recent.note(Revision{1}, {}, LimitUse::kUnlimited);
+      recent.note(Revision{2}, {820}, LimitUse::kUnlimited);
+      HistorySizes history{Revision{2 + steps + puts}};
+      Revision revision{2};
+      for (std::int64_t step = 0; step < steps + puts; ++step) {
+        revision = revision.next();
+        if (step < steps) history.add(revision, 400 / steps);
+        recent.note(revision, {step < steps ? 0 : 1}, LimitUse::kUnlimited);
+      }
+      const StoreUse use = recent.guard({.quota = {1000, 820 + puts, wanted}});
+      return decide_by_size(use, {history, history}).compact_at.has_value();
+    };
+    CHECK_FALSE(compacts_after(0));
+    CHECK_FALSE(compacts_after(59));
+    CHECK(compacts_after(60));
+    CHECK(compacts_after(0, 200));
+  }
+}
+
+TEST_CASE("the history before a delete goes first, also for a write that waits") {
+  HistorySizes history{Revision{3}};
+  history.add(Revision{2}, 20);
+  history.add(Revision{3}, 60);
+  const auto at = [&](std::int64_t wanted) {
+    return decide_for_quota({100, 90, wanted, Revision{2}}, history).compact_at;
   };
-  CHECK(at(20, 1, 0) == 2);
-  CHECK(at(1, 10, 0) == 0);
-  CHECK(at(0, 25, 0) == 3);
-  CHECK(at(20, 1, 10) == 2);
-  CHECK(at(1, 10, 25) == 3);
+  CHECK(at(0) == Revision{2});
+  CHECK(at(25) == Revision{2});
+  CHECK(at(35) == Revision{3});
+}
+
+TEST_CASE("another program's file costs history only after puts, or on an almost full disk") {
+  const auto compacts = [](std::int64_t left, std::int64_t puts) {
+    const std::int64_t limit = (230 + left) * kMegabyte;
+    RecentPuts recent;
+    for (std::int64_t put = 0; put <= 230 + puts; ++put) {
+      recent.note(Revision{put + 1}, {kMegabyte}, put <= 230 ? 630 * kMegabyte : limit);
+    }
+    const HistorySizes sizes = even_history(230 + puts, kMegabyte);
+    const StoreUse use{.disk = {limit, sizes.bytes()}, .file_system_bytes = 760 * kMegabyte};
+    return decide_by_size(recent.guard(use), {sizes, sizes}).compact_at.has_value();
+  };
+  CHECK_FALSE(compacts(150, 0));
+  CHECK_FALSE(compacts(150, 49));
+  CHECK(compacts(150, 51));
+  CHECK_FALSE(compacts(20, 0));
+  CHECK(compacts(5, 0));
+}
+
+TEST_CASE("after a million puts, the notes spare enough, and at most an eighth more") {
+  constexpr std::int64_t kPuts = 1'000'000;
+  RecentPuts recent;
+  for (std::int64_t put = 0; put <= kPuts; ++put) {
+    recent.note(Revision{put}, {put > kPuts - 100 ? 1'000'000 : 100, 16}, LimitUse::kUnlimited);
+  }
+  for (std::int64_t spared = 1; spared < kPuts; spared *= 3) {
+    const StoreUse use = recent.guard({.memory = {spared * 2 * 16}});
+    CHECK(kPuts - use.memory.cut_max.value() >= spared);
+    CHECK(kPuts - use.memory.cut_max.value() <= spared + spared / 8);
+  }
 }
 
 TEST_CASE("one write passes if only the newest revision's tombstones are in its way") {
@@ -210,7 +262,7 @@ TEST_CASE("a burst of large values after a million small revisions is split") {
   HistorySizes history{Revision{1'000'100}};
   for (std::int64_t each = 2; each <= 1'000'000; each += 1000) history.add(Revision{each}, 1);
   for (std::int64_t each = 1; each <= 100; ++each) history.add(Revision{1'000'000 + each}, 1 << 20);
-  const std::int64_t at = history.cuts_around(50 << 20).second.at.value();
+  const std::int64_t at = history.cut_for(50 << 20).value();
   CHECK(at >= 1'000'050);
   CHECK(at <= 1'000'054);
 }
@@ -281,28 +333,22 @@ TEST_CASE("the walk tells how much memory a compaction frees") {
   }
 }
 
-TEST_CASE("a large delete stays undoable until a later write needs its space") {
+TEST_CASE("without memory, a delete's values go only when its tombstones can go too") {
   mvcc::KeyIndex index;
   const auto key = [](std::int64_t number) { return std::to_string(number); };
   for (std::int64_t row = 1; row <= 1000; ++row) index.put(key(row), Revision{2}, RowNumber{row});
   for (std::int64_t row = 1; row <= 1000; ++row) {
     index.remove(key(row), Revision{3}, RowNumber{1000 + row});
   }
-  const auto compaction_with = [&](std::int64_t free_bytes) {
+  const auto compaction = [&] {
     const auto used = static_cast<std::int64_t>(index.memory_bytes());
     const auto walk = walk_all(index, Revision{-1}, SIZE_MAX);
     const MeasuredHistory history = measured_by(walk, [](auto) { return 0U; });
-    return decide_by_size({.memory = {used + free_bytes, used}}, history).compact_at;
+    return decide_by_size({.memory = {used - 1000, used}}, history).compact_at;
   };
-  CHECK_FALSE(compaction_with(-1000));
-  // In the file, the tombstones take as much as these values.
-  const auto in_file =
-      measured_by(walk_all(index, Revision{-1}, SIZE_MAX), [](auto) { return 0U; });
-  const std::int64_t bytes = in_file.in_file.bytes();
-  CHECK_FALSE(decide_by_size({.quota = {bytes + 1000, bytes}}, in_file).compact_at);
+  CHECK_FALSE(compaction());
   index.put("later", Revision{4}, RowNumber{2001});
-  CHECK_FALSE(compaction_with(1000));
-  CHECK(compaction_with(-1000) == Revision{4});
+  CHECK(compaction() == Revision{4});
 }
 
 TEST_CASE("gaps count against the quota only if they are too small for a repack") {

@@ -25,6 +25,14 @@ class PageFill {
     return pages * kPageBytes;
   }
 
+  // The bytes that each row takes in a long run of equal ones.
+  static std::uint64_t bytes_per_row(std::uint64_t key_and_value_bytes) {
+    PageFill pages;
+    const std::uint64_t first_bytes = pages.add_row(key_and_value_bytes);
+    const std::uint64_t rows_per_leaf = kLeafBytes / (kLeafBytes - pages.free_bytes_);
+    return first_bytes - kPageBytes + kPageBytes / rows_per_leaf;
+  }
+
  private:
   // "Database File Format" of SQLite, section 1.6, for pages of 4 KiB.
   static constexpr std::uint64_t kPageBytes = 4096;

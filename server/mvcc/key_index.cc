@@ -68,6 +68,7 @@ bool KeyIndex::remove(std::string_view key, Revision main, RowNumber row) {
   History* history = History::append(state.blocks, history_of(state.blocks, path.entry()),
                                      Change{main, row, RowKind::tombstone});
   state.tree.update(path, Entry::with(history));
+  state.tombstones.add(1, key.size());
   return true;
 }
 
@@ -75,6 +76,7 @@ bool KeyIndex::remove(std::string_view key, Revision main, RowNumber row) {
 void KeyIndex::restore(const Row& row) {
   State& state = *state_;
   state.restored(row.mod_revision(), row.number());
+  if (row.is_tombstone()) state.tombstones.add(1, row.key().size());
   const Path path = state.tree.seek(row.key());
   const bool is_first_put =
       !row.is_tombstone() && row.version() == 1 && row.create_revision() == row.mod_revision();
@@ -107,6 +109,10 @@ std::optional<KeyState> KeyIndex::find(std::string_view key) const {
   const Path path = state_->tree.seek(key);
   if (!path.is_exact() || !path.entry().is_live()) return std::nullopt;
   return newest_state(path.entry());
+}
+
+KeyIndex::Tombstones KeyIndex::tombstones() const {
+  return state_->tombstones;
 }
 
 std::int64_t KeyIndex::live_keys() const {

@@ -128,6 +128,17 @@ class KeyIndex {
   // True if a compaction at `at` would keep any row up to `at`. Stops at the first such row.
   [[nodiscard]] bool keeps_any_at(Revision at) const;
 
+  struct Tombstones {
+    std::int64_t count = 0;
+    std::int64_t key_bytes = 0;
+
+    // `rows` is negative for tombstones that are dropped.
+    void add(std::int64_t rows, std::size_t key_size) {
+      count += rows;
+      key_bytes += rows * static_cast<std::int64_t>(key_size);
+    }
+  };
+  [[nodiscard]] Tombstones tombstones() const;
   [[nodiscard]] std::int64_t live_keys() const;
   // The memory that the index uses, with glibc malloc's rounding but without fragmentation.
   [[nodiscard]] std::size_t memory_bytes() const;

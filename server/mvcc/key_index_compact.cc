@@ -30,10 +30,13 @@ bool keeps_any(const Entry& entry, Revision at) {
 
 // Compacts an entry that has a history. Returns the new entry, or nothing if no change is left.
 std::optional<Entry> compact(keytree::Blocks& blocks, const Entry& entry, Revision at,
-                             RowSet& dropped) {
+                             RowSet& dropped, std::int64_t& dropped_tombstones) {
   History* history = entry.history();
   const std::uint32_t obsolete = history->obsolete_at(at);
-  history->for_oldest(obsolete, [&](const Change& change) { dropped.add(change.row()); });
+  history->for_oldest(obsolete, [&](const Change& change) {
+    dropped.add(change.row());
+    if (change.is_tombstone()) ++dropped_tombstones;
+  });
   if (obsolete == history->size()) {
     History::destroy(blocks, history);
     return std::nullopt;
@@ -74,7 +77,10 @@ std::optional<std::string> KeyIndex::compact_slice(std::string_view from, Revisi
       }
       const Entry entry{leaf.cell(i)};
       if (!entry.has_history()) continue;
-      if (const auto rest = compact(state.blocks, entry, at, dropped)) {
+      std::int64_t tombstones = 0;
+      const auto rest = compact(state.blocks, entry, at, dropped, tombstones);
+      if (tombstones > 0) state.tombstones.add(-tombstones, leaf.key(i, buffer).size());
+      if (rest) {
         keytree::Tree::set_same_life(path, i, *rest);
       } else {
         gone.push_back(i);

@@ -90,7 +90,8 @@ class KeyIndex::Loader {
       ends_.push_back(keys_.append(prefix).append(rest).size());
       tails += prefix.size() + rest.size() > keytree::kPackedKeyMax ? sizeof(void*) : rest.size();
       expect(Node::block_bytes(ends_.size(), prefix.size(), tails) <= kLoadedLeafBytesMax);
-      if (const auto loaded = entry()) items_.push_back({{}, nullptr, loaded->cell()});
+      if (const auto loaded = entry(prefix.size() + rest.size()))
+        items_.push_back({{}, nullptr, loaded->cell()});
     }
     name_items();
     if (!is_valid_) return destroy_items();
@@ -114,9 +115,9 @@ class KeyIndex::Loader {
     }
   }
 
-  std::optional<Entry> entry() {
+  std::optional<Entry> entry(std::size_t key_size) {
     const std::int64_t count = number();
-    if (count > 0) return history(count);
+    if (count > 0) return history(count, key_size);
     const Revision main{number()};
     const RowNumber row{number()};
     if (!expect(row > RowNumber{})) return std::nullopt;
@@ -124,7 +125,7 @@ class KeyIndex::Loader {
     return Entry::put_once(main, row);
   }
 
-  std::optional<Entry> history(std::int64_t count) {
+  std::optional<Entry> history(std::int64_t count, std::size_t key_size) {
     const History::Generation generation{Revision{number()}, number()};
     changes_.clear();
     std::int64_t main = 0;
@@ -138,6 +139,7 @@ class KeyIndex::Loader {
       const bool is_put = step % 2 == 0;
       expect(is_put || !is_deleted);
       is_deleted = !is_put;
+      if (is_deleted) state_.tombstones.add(1, key_size);
       changes_.emplace_back(Revision{main}, RowNumber{row},
                             is_put ? RowKind::put : RowKind::tombstone);
     }

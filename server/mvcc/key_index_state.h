@@ -18,6 +18,7 @@ struct KeyIndex::State {
   keytree::Tree tree;
   Revision last_main;  // of the newest change, dropped ones included
   RowNumber last_row;
+  Tombstones tombstones;
   std::uint64_t compacted_slices = 0;
 
   // Every change comes through here first.

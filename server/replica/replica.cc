@@ -165,6 +165,7 @@ void Replica::flush() {
   thread_checker_.check();
   gate_.end_turn();
   if (lifecycle_.is_stopped() || lifecycle_.is_halted()) return;
+  quota_.end_turn();
   consensus_.take_held_appends();
   campaign_alone();
   proposer_.end_turn();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/page_fill.h"
 #include "common/repack_rule.h"
 #include "server/replica/apply/space.h"
 #include "server/replica/base/errors.h"
@@ -150,14 +151,32 @@ bool Quota::has_alarm() const {
   return core_.state.alarms().is_raised(etcdserverpb::NOSPACE);
 }
 
+bool Quota::has_own_alarm() const {
+  return core_.state.alarms().has({etcdserverpb::NOSPACE, core_.config.id});
+}
+
 bool Quota::is_learner() const {
   const membership::Member* const self = core_.state.members().find(core_.config.id);
   return self != nullptr && self->is_learner;
 }
 
-// A store that is a quarter over this member's quota has grown under a larger one.
-bool Quota::is_far_over_quota() const {
-  return !is_below_quota(v3_bytes() / 5 * 4, 0);
+// A store that is a quarter over this member's quota has grown under a larger one. Tombstones do
+// not count, because no quota refuses a delete. Their share is unknown while the backend lacks
+// some, or still has those that a compaction has taken from the index. So the result changes only
+// if it would be the same with and without those rows.
+void Quota::end_turn() {
+  const mvcc::Store& store = core_.state.store();
+  const auto [count, key_bytes] = store.index().tombstones();
+  std::int64_t bytes = v3_bytes();
+  if (count > 0) {
+    const auto each = PageFill::bytes_per_row(static_cast<std::uint64_t>(key_bytes / count));
+    bytes -= count * static_cast<std::int64_t>(each);
+  }
+  if (!is_far_over_quota_) {
+    if (flusher_.is_compacting()) return;
+    bytes -= static_cast<std::int64_t>(store.unflushed_bytes());
+  }
+  is_far_over_quota_ = !is_below_quota(bytes / 5 * 4, 0);
 }
 
 // Nobody has agreed to lose history for a learner's limits, for a forgotten --quota-backend-bytes,
@@ -168,7 +187,7 @@ bool Quota::compacts_by_size() const {
   const membership::Members& members = core_.state.members();
   const membership::Member* const self = members.find(core_.config.id);
   return self != nullptr && !self->is_learner && members.without_level().empty() &&
-         !is_far_over_quota();
+         !is_far_over_quota_;
 }
 
 // Writes in flight do not count against the quota, but they must not carry the store a quarter over
@@ -205,8 +224,7 @@ void Quota::refuse(Request refused, CommandDone done) {
     warn_as_learner();
     return done(command, etcd_error::kNoSpace());
   }
-  if (core_.state.alarms().has({etcdserverpb::NOSPACE, self}))
-    return done(command, etcd_error::kNoSpace());
+  if (has_own_alarm()) return done(command, etcd_error::kNoSpace());
   refused_.push_back({std::move(command), std::move(done)});
   if (refused_.size() > 1) return;  // the alarm is on its way
   etcdserverpb::AlarmRequest request;
@@ -235,8 +253,7 @@ Quota::Verdict Quota::judge(const Write& write, Moment moment, std::size_t flyin
 
   // During an alarm, no write waits. Nor does one that would cost the whole cluster its history for
   // a learner's smaller quota.
-  const bool is_too_small =
-      !fits_quota && is_learner() && is_far_over_quota() && compacts_by_size();
+  const bool is_too_small = !fits_quota && is_learner() && is_far_over_quota_ && compacts_by_size();
   if (is_new && (has_alarm() || is_too_small)) {
     if (!fits_disk) return Verdict::no_disk;
     return fits_quota ? Verdict::go : Verdict::no_quota;
@@ -374,8 +391,13 @@ void Quota::set_decision(const SizeDecision& decision, const StoreUse& measured)
 }
 
 void Quota::expire_decision(const StoreUse& use) {
-  if (!use.is_nearly_full(Limit::quota)) decision_.is_mostly_live = false;
+  if (!use.is_nearly_full(Limit::quota)) decision_.live_bytes.reset();
   if (!use.is_nearly_full(Limit::disk)) decision_.is_history_spent = false;
+}
+
+std::int64_t Quota::lasting_bytes() const {
+  if (!compacts_by_size() || !decision_.live_bytes) return v3_bytes();
+  return std::min(v3_bytes(), *decision_.live_bytes);
 }
 
 StoreUse Quota::use() const {

@@ -48,6 +48,7 @@ class Quota final : public SpaceGate {
   void refuse(Request refused, CommandDone done) override;
   // A learner warns while its data exceeds its quota, even if it has no clients.
   void tick();
+  void end_turn();
   // True if this member compacts by size now. A compaction applies to the whole cluster, so the
   // default has exceptions that an explicit --auto-compaction-mode=size lacks.
   [[nodiscard]] bool compacts_by_size() const;
@@ -68,7 +69,13 @@ class Quota final : public SpaceGate {
   void set_decision(const SizeDecision& decision, const StoreUse& measured);
   // A decision holds only while its limit is nearly full.
   void expire_decision(const StoreUse& use);
-  [[nodiscard]] bool is_mostly_live() const { return decision_.is_mostly_live; }
+  // The use of the quota without the history that will give way, as far as that was measured.
+  [[nodiscard]] std::int64_t lasting_bytes() const;
+  // True if live data was measured at half of the quota or more.
+  [[nodiscard]] bool is_mostly_live() const {
+    return decision_.live_bytes >= core_.config.quota_bytes / 2;
+  }
+  [[nodiscard]] bool has_own_alarm() const;
   // The revision of this member's last compaction by default. A client's may come just after it.
   [[nodiscard]] Revision default_compaction() const { return default_compaction_; }
 
@@ -114,7 +121,6 @@ class Quota final : public SpaceGate {
   [[nodiscard]] std::int64_t charged_bytes() const;
   [[nodiscard]] std::int64_t v3_bytes() const;
   [[nodiscard]] bool is_below_quota(std::int64_t bytes, std::uint64_t cost) const;
-  [[nodiscard]] bool is_far_over_quota() const;
   [[nodiscard]] bool is_burst(std::size_t flying_bytes) const;
   [[nodiscard]] bool has_alarm() const;
   [[nodiscard]] bool is_learner() const;
@@ -126,7 +132,8 @@ class Quota final : public SpaceGate {
   std::vector<PendingCommands::Entry> refused_;  // they wait until the alarm is applied
   std::deque<Waiting> waiting_;
   Revision default_compaction_{};
-  SizeDecision decision_;  // the last one
+  SizeDecision decision_;          // the last one
+  bool is_far_over_quota_ = true;  // see end_turn()
   bool wants_disk_measured_ = false;
   std::uint64_t next_warning_tick_ = 0;
   std::uint64_t disk_measurements_ = 0;  // that have begun

@@ -134,9 +134,10 @@ Revision HistorySizes::cut_for(std::int64_t bytes) const {
 }
 
 SizeDecision decide_by_size(const StoreUse& use, const MeasuredHistory& history) {
-  const std::int64_t live = use.quota.used_bytes - use.gap_bytes - history.in_file.bytes();
-  SizeDecision decision{.capacity_bytes = quota_capacity(use, history),
-                        .is_mostly_live = live >= use.quota.limit_bytes / 2};
+  SizeDecision decision{.capacity_bytes = quota_capacity(use, history)};
+  if (use.is_nearly_full(Limit::quota)) {
+    decision.live_bytes = use.quota.used_bytes - use.gap_bytes - history.in_file.bytes();
+  }
   for (const Limit limit : kAllLimits) {
     const std::optional<Revision> at = cut_for(use, limit, history);
     if (at > history.in_file.newest()) {

@@ -109,8 +109,8 @@ struct SizeDecision {
   bool admits_one = false;
   // A write fails with NOSPACE if it costs this much or more, because it fits after no compaction.
   std::int64_t capacity_bytes = 0;
-  bool is_mostly_live = false;    // live data takes half of the quota or more
-  bool is_history_spent = false;  // the disk is full, and no compaction will change that
+  std::optional<std::int64_t> live_bytes{};  // if the quota is nearly full
+  bool is_history_spent = false;             // the disk is full, and no compaction will change that
 };
 
 // Requires: no compaction is running, and both arguments describe the same moment.

@@ -34,7 +34,7 @@ void SizeCompactor::end_turn() {
   note_puts(use);
   if (is_busy_ || !quota_.compacts_by_size()) return;
   const bool is_leader = core_.consensus.node().role() == raft::Role::leader;
-  if (!is_leader && use.quota.wanted_bytes == 0) use.quota = {};
+  if (!is_leader && use.quota.wanted_bytes == 0 && !quota_.has_own_alarm()) use.quota = {};
   quota_.expire_decision(use);
   const auto is_nearly_full = [&](Limit limit) { return use.is_nearly_full(limit); };
   if (std::ranges::any_of(kAllLimits, is_nearly_full) && is_due(use)) measure(use);

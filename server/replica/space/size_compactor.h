@@ -3,7 +3,7 @@
 //
 // Each member does that for its own memory and disk. For the quota, the leader does. So does any
 // member on which a write waits for space, because its leader may be etcd, lack the flag, or have a
-// smaller file.
+// smaller file. A member with a NOSPACE alarm must know its live data too (space_alarm.h).
 #pragma once
 
 #include <optional>

@@ -23,10 +23,8 @@ void SpaceAlarm::tick() {
 }
 
 bool SpaceAlarm::is_needless() const {
-  if (installer_.is_busy()) return false;
-  if (!core_.state.alarms().has({etcdserverpb::NOSPACE, core_.config.id})) return false;
-  const LimitUse quota = quota_.use().quota;
-  return quota.used_bytes < quota.limit_bytes / 5 * kDisarmBelowFifths;
+  if (installer_.is_busy() || !quota_.has_own_alarm()) return false;
+  return quota_.lasting_bytes() < quota_.use().quota.limit_bytes / 5 * kDisarmBelowFifths;
 }
 
 // If the proposal fails, a later tick makes another.

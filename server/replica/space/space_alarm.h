@@ -1,5 +1,6 @@
 // Disarms this member's NOSPACE alarm once the member has space again. Maintenance scripts often
 // wait for a healthy endpoint before they disarm, and no endpoint is healthy during an alarm.
+// History that compaction by size can drop counts as space. The next put waits for that compaction.
 //
 // Only a member knows its own use and quota. So an alarm that names an etcd, or no member, stays.
 #pragma once

@@ -1,5 +1,6 @@
 """Without compaction flags, history does not stop the writes, and NOSPACE ends with its cause."""
 
+import itertools
 import json
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -147,6 +148,33 @@ class AlarmTest(AccessCase):
             raise_alarm(roomy, member_id)
         wait_for("an alarm ends", lambda: roomy.id() not in alarmed(roomy), ALARM_SECONDS)
         self.assertEqual(alarmed(roomy), {0, 7, full.id()})
+
+    def test_a_deleted_flood_stops_no_put_even_after_a_restart(self):
+        """The keys are long, so their tombstones take the store to twice its quota."""
+        member = self.single(QUOTA)
+        caller = self.anonymous(member)
+        keys = (b"%08d" % number + bytes(3000) for number in itertools.count())
+        self.assertIn(NO_SPACE, failure_of(
+            lambda: [caller.put_all(itertools.islice(keys, 100)) for _ in range(1000)])[1])
+        caller.call("KV/DeleteRange", key=b"\0", range_end=b"\0")
+        member.stop()
+        member.spawn()
+        wait_for("the member is healthy", member.is_ready, ALARM_SECONDS)
+        self.assertEqual(compacted(member), 0)
+        update(self.anonymous(member), 3)
+
+    def test_a_follower_ends_its_alarm_when_only_history_is_left(self):
+        by_size = "--auto-compaction-mode=size"
+        full = self.member("full", "--quota-backend-bytes=6000000", by_size)
+        members = form([self.member("a", by_size), full])
+        start_all(members)
+        lead(members[0], members)
+        caller = self.anonymous(full)
+        self.assertIn(NO_SPACE, failure_of(
+            lambda: [caller.put(b"flood/%d" % each, bytes(MEGABYTE)) for each in range(8)])[1])
+        caller.call("KV/DeleteRange", key=b"flood/", range_end=b"flood0")
+        wait_for("the alarm ends", lambda: not alarmed(full), ALARM_SECONDS)
+        update(caller, 3)
 
     def test_a_script_may_wait_for_health_after_its_compaction(self):
         member = self.single("--quota-backend-bytes=6000000", CHEAP_HASHES)

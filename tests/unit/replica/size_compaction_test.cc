@@ -248,14 +248,20 @@ TEST_CASE("one write passes if only the newest revision's tombstones are in its 
   const SizeDecision decision = decide_by_size({.quota = {100, 101, 5}}, compacted);
   CHECK(decision.admits_one);
   CHECK_FALSE(decision.compact_at);
-  CHECK_FALSE(decision.is_mostly_live);
+  CHECK(decision.live_bytes == 2);
   CHECK_FALSE(decide_by_size({.quota = {100, 101, 0}}, compacted).admits_one);
   CHECK(decide_for_quota({100, 101, 5}, history).compact_at == Revision{2});
 }
 
 TEST_CASE("live data is the cause from half of the quota on") {
-  CHECK_FALSE(decide_for_quota({100, 90, 0}, even_history(41)).is_mostly_live);
-  CHECK(decide_for_quota({100, 90, 0}, even_history(40)).is_mostly_live);
+  FullMember member;
+  Quota& quota = member.replica->quota();
+  CHECK_FALSE(quota.is_mostly_live());
+  for (const std::int64_t history : {41, 40}) {
+    const LimitUse use{FullMember::kQuota, 90'000};
+    quota.set_decision(decide_for_quota(use, even_history(history, 1000)), {});
+    CHECK(quota.is_mostly_live() == (history == 40));
+  }
 }
 
 TEST_CASE("a burst of large values after a million small revisions is split") {
@@ -349,6 +355,44 @@ TEST_CASE("without memory, a delete's values go only when its tombstones can go 
   CHECK_FALSE(compaction());
   index.put("later", Revision{4}, RowNumber{2001});
   CHECK(compaction() == Revision{4});
+}
+
+TEST_CASE("the index counts its tombstones, also after a compaction and in a saved copy") {
+  mvcc::KeyIndex index;
+  const std::string long_key(2000, 'k');
+  RowNumber row;
+  for (const std::int64_t main : {2, 4}) {
+    for (const std::string& key : {std::string{"a"}, long_key})
+      index.put(key, Revision{main}, row = row.next());
+    for (const std::string& key : {std::string{"a"}, long_key})
+      index.remove(key, Revision{main + 1}, row = row.next());
+  }
+  CHECK(index.tombstones().count == 4);
+  mvcc::RowSet dropped;
+  index.compact_slice("", Revision{5}, SIZE_MAX, dropped);
+  CHECK(index.tombstones().count == 2);
+  CHECK(index.tombstones().key_bytes == 2001);
+  std::string saved;
+  REQUIRE_FALSE(index.save_slice("", SIZE_MAX, saved));
+  CHECK(mvcc::KeyIndex::load(saved).value().tombstones().key_bytes == 2001);
+}
+
+TEST_CASE("the alarm ends once live data has been below 80% for 20 seconds") {
+  for (const std::int64_t live_bytes : {79'999, 80'000}) {
+    CAPTURE(live_bytes);
+    FullMember member;
+    member.backend.size.used_bytes = FullMember::kQuota;
+    member.alarm(etcdserverpb::AlarmRequest::ACTIVATE, etcdserverpb::NOSPACE);
+    member.run();
+    member.replica->quota().set_decision({.live_bytes = live_bytes}, {});
+    for (int second = 0; second <= 20; ++second) {
+      CHECK(member.has_alarm());
+      member.tick();
+      member.run();
+      member.clock.advance(std::chrono::seconds{1});
+    }
+    CHECK(member.has_alarm() == (live_bytes == 80'000));
+  }
 }
 
 TEST_CASE("gaps count against the quota only if they are too small for a repack") {

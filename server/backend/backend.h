@@ -69,7 +69,7 @@ class Backend final : public replica::BackendPort, public replica::MaintenancePo
   [[nodiscard]] Status load_v2_store(v2store::Store& v2_store);
   [[nodiscard]] replica::BackendSize size();
 
-  // Called on the main thread whenever more has become durable.
+  // Called on the main thread whenever more has become durable, and after each slice of a drop.
   void on_checkpoint(std::function<void(const replica::BackendWritten&)> callback);
 
   // Called on the main thread once for every transaction of batches, when it has become durable.

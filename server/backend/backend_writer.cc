@@ -308,8 +308,11 @@ replica::BackendWritten BackendWriter::drop(std::span<const RowNumber> rows) {
   ENSURE(std::ranges::is_sorted(rows));
   Transaction transaction{database_, Transaction::Kind::write};
   const Manifest manifest = begin_changes();
-  rows_->drop(rows);
+  const std::int64_t pages_before = data_pages();
+  const std::int64_t row_bytes = rows_->drop(rows);
+  const std::int64_t freed_pages = pages_before - data_pages();
   commit(transaction, manifest);
+  position_.new_gap_bytes += row_bytes - freed_pages * static_cast<std::int64_t>(page_bytes_);
   position_.deletions += rows.size();
   return state();
 }
@@ -510,7 +513,8 @@ replica::BackendSize BackendWriter::size() {
           .node_bytes = nodes * bytes,
           .event_bytes = events * bytes,
           .fixed_bytes = fixed * bytes,
-          .gap_bytes = std::min(position_.gap_bytes, used_bytes)};
+          .gap_bytes = std::min(position_.gap_bytes, used_bytes),
+          .new_gap_bytes = position_.new_gap_bytes};
 }
 
 void BackendWriter::measure_gaps() {
@@ -518,6 +522,7 @@ void BackendWriter::measure_gaps() {
   position_.false_gap_bytes = std::min(position_.false_gap_bytes, bytes);
   position_.gap_bytes = bytes - position_.false_gap_bytes;
   position_.deletions = 0;
+  position_.new_gap_bytes = 0;
 }
 
 // A deletion changes the gaps by about a page at most.

@@ -39,6 +39,7 @@ class BackendWriter {
     std::int64_t gap_bytes = 0;
     std::int64_t false_gap_bytes = 0;  // the estimate's error, as seen in a packed file
     std::size_t deletions = 0;         // since the estimate
+    std::int64_t new_gap_bytes = 0;    // likewise
   };
   [[nodiscard]] const Position& position() const { return position_; }
   void resume(const Position& position) { position_ = position; }

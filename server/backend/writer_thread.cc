@@ -577,6 +577,9 @@ void WriterThread::drop_slice(std::size_t extra_rows) {
     const std::vector<RowNumber> slice = rows.take_first(kRowsPerSlice);
     if (!retry_making_space([&] { state = writer().drop(slice); })) return;
     vacuum_.note_drop(slice);
+    executor_.post([this, state] {  // puts may wait for this space
+      if (on_checkpoint_) on_checkpoint_(state);
+    });
     if (--slices == 0 || rows.is_empty() || is_closing_) break;
     retry([&] {
       if (writer().wants_checkpoint()) checkpoint();

@@ -90,6 +90,8 @@ struct BackendSize {
   // The part of used_bytes that a repack would free, estimated to about 1% of the file. It is fresh
   // at the start, after a snapshot's installation and at the end of a drop, and 0 after a repack.
   std::int64_t gap_bytes = 0;
+  // What drops have added to the gaps since that estimate. Negative if they have merged pages.
+  std::int64_t new_gap_bytes = 0;
 };
 
 // The backend's state after a write.

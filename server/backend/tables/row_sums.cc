@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/function_ref.h"
+#include "common/page_fill.h"
 #include "server/backend/tables/row_select.h"
 #include "server/backend_port/row_checksum.h"
 
@@ -59,7 +60,8 @@ RowSums::RowSums(Database& database)
     : database_{database},
       insert_{database},
       checksums_{database, (std::string{"SELECT "} + kHeadColumns +
-                            ", row, checksum FROM revisions WHERE row BETWEEN ?1 AND ?2")
+                            ", row, checksum, length(key) + length(value) "
+                            "FROM revisions WHERE row BETWEEN ?1 AND ?2")
                                .c_str()},
       drop_{database, "DELETE FROM revisions WHERE row BETWEEN ?1 AND ?2"},
       save_{database, "REPLACE INTO row_sum SELECT 1, ?1, max(row) FROM revisions"} {
@@ -83,10 +85,12 @@ void RowSums::insert(std::span<const mvcc::StoredRow> rows) {
   for (const mvcc::StoredRow& row : rows) changed_.heads->add(head_checksum(row.fields, row.key));
 }
 
-void RowSums::drop(RowNumber first, RowNumber last) {
+std::int64_t RowSums::drop(RowNumber first, RowNumber last) {
   checksums_.reset();  // an exception may have left it running
   checksums_.bind(1, first.value()).bind(2, last.value());
+  std::int64_t bytes = 0;
   while (checksums_.step()) {
+    bytes += checksums_.column(9) + std::int64_t{PageFill::kColumnBytes};
     const std::int64_t row = checksums_.column(7);
     const bool must_compute = checksums_.is_null(8) && changed_.is_trusted;
     const std::int64_t checksum =
@@ -101,10 +105,13 @@ void RowSums::drop(RowNumber first, RowNumber last) {
   }
   checksums_.reset();
   drop_.bind(1, first.value()).bind(2, last.value()).run();
+  return bytes;
 }
 
-void RowSums::drop(std::span<const RowNumber> rows) {
-  for_runs(rows, [this](RowNumber first, RowNumber last) { drop(first, last); });
+std::int64_t RowSums::drop(std::span<const RowNumber> rows) {
+  std::int64_t bytes = 0;
+  for_runs(rows, [&](RowNumber first, RowNumber last) { bytes += drop(first, last); });
+  return bytes;
 }
 
 void RowSums::commit(Transaction& transaction, Manifest& manifest) {

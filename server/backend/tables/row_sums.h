@@ -37,8 +37,9 @@ class RowSums {
   // exception, the next begin() forgets the changes.
   void begin();
   void insert(std::span<const mvcc::StoredRow> rows);
-  void drop(RowNumber first, RowNumber last);
-  void drop(std::span<const RowNumber> rows);  // Requires: the numbers ascend.
+  // These two return the size of the dropped rows.
+  std::int64_t drop(RowNumber first, RowNumber last);
+  std::int64_t drop(std::span<const RowNumber> rows);  // Requires: the numbers ascend.
   // Completes the manifest, and stores it too.
   void commit(Transaction& transaction, Manifest& manifest);
 

@@ -78,8 +78,13 @@ bool Quota::is_below_quota(std::int64_t bytes, std::uint64_t cost) const {
 // The backend repacks these gaps at the latest when it reaches the quota. A large repack takes
 // longer than a request may wait, and a snapshot can delay it, so writes count on it in advance.
 // Smaller gaps count as data. That is how a full store gets NOSPACE instead of endless repacks.
+//
+// A compaction of scattered rows frees no pages, and its gaps are measured only at its end. Until
+// then, each deleted row counts as free, so that a waiting put need not wait for all of them.
 std::int64_t Quota::excused_gap_bytes() const {
   const BackendSize size = flusher_.size();
+  if (flusher_.is_compacting())
+    return std::max<std::int64_t>(size.gap_bytes + size.new_gap_bytes, 0);
   return is_repack_worthwhile(size.used_bytes, size.gap_bytes) ? size.gap_bytes : 0;
 }
 
@@ -409,7 +414,7 @@ StoreUse Quota::use() const {
                              v2.bytes() + v2.size() * sizeof(v2store::Node);
   StoreUse use{.memory = {core_.config.index_bytes_max, static_cast<std::int64_t>(memory)},
                .disk = {disk_.limit_bytes, size.used_bytes},
-               .gap_bytes = size.gap_bytes - excused_gap_bytes(),
+               .gap_bytes = std::max<std::int64_t>(size.gap_bytes - excused_gap_bytes(), 0),
                .file_system_bytes = disk_.file_system_bytes,
                .thresholds = core_.config.space};
   if (core_.config.quota_bytes >= 0) use.quota = {core_.config.quota_bytes, v3_bytes()};

@@ -403,6 +403,19 @@ TEST_CASE("gaps count against the quota only if they are too small for a repack"
   CHECK_FALSE(member.replica->quota().has_space_for(1000));
 }
 
+TEST_CASE("a waiting put goes on as the compaction deletes rows") {
+  FullMember member;
+  member.compact(2);
+  const auto put = member.put("new", std::string(1000, 'v'));
+  for (const std::int64_t deleted_bytes : {0, 1000, 1400}) {
+    member.replica->set_backend_size(
+        {.used_bytes = FullMember::kQuota, .new_gap_bytes = deleted_bytes});
+    member.run_without_backend();
+    REQUIRE(member.replica->is_compacting());
+    CHECK(put->error() == (deleted_bytes == 1400 ? "ok" : "none yet"));
+  }
+}
+
 TEST_CASE("writes beyond the quota wait in their order, and deletes pass them") {
   FullMember member;
   member.use(FullMember::kQuota - 1000);

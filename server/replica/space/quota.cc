@@ -27,9 +27,9 @@ void Quota::set_disk(const DiskReading& reading) {
   disk_space_ =
       disk_.put_bytes - std::min<std::uint64_t>(disk_.put_bytes, flusher_.unflushed_bytes());
   const auto is_refused = [&](const Waiting& each) {
-    const Verdict verdict = judge(each, Moment::disk_measured);
-    if (verdict == Verdict::wait_for_measurement) wants_disk_measured_ = true;
-    return verdict == Verdict::no_disk;
+    const Action action = judge(each, Moment::disk_measured);
+    if (action == Action::wait_for_measurement) wants_disk_measured_ = true;
+    return action == Action::no_disk;
   };
   for (auto& [command, done] : take_waiting(is_refused)) done(command, kNoDiskSpace());
 }
@@ -124,7 +124,7 @@ Result<Quota::Admitted> Quota::admit(const v2store::Command& request) {
     return Admitted::at_once;
   }
   if (!grows()) return Admitted::at_once;
-  if (compacts_by_size() && is_below_quota(nodes, cost) && judge_arrival(cost) == Verdict::wait) {
+  if (compacts_by_size() && is_below_quota(nodes, cost) && judge_arrival(cost) == Action::wait) {
     return Admitted::after_waiting;
   }
   return fits_disk ? etcd_error::kNoSpace() : kNoDiskSpace();
@@ -142,10 +142,10 @@ bool Quota::leaves_disk_to_v3(std::uint64_t cost) const {
 Result<Quota::Admitted> Quota::admit(const Request& request, std::uint64_t cost) {
   if (Status fits = check_deletes(request); !fits) return fits.error();
   if (cost == 0) return Admitted::at_once;
-  const Verdict verdict = judge_arrival(cost);
-  if (verdict == Verdict::no_disk) return kNoDiskSpace();
-  if (verdict == Verdict::no_quota) return Admitted::never;
-  if (verdict != Verdict::go) return Admitted::after_waiting;
+  const Action action = judge_arrival(cost);
+  if (action == Action::no_disk) return kNoDiskSpace();
+  if (action == Action::no_quota) return Admitted::never;
+  if (action != Action::go) return Admitted::after_waiting;
   // Applying refuses the other puts during an alarm, but not those in nested transactions.
   if (has_alarm() && !needs_space(request)) return etcd_error::kNoSpace();
   take_disk_space(static_cast<std::int64_t>(cost));
@@ -248,7 +248,7 @@ void Quota::refuse(Request refused, CommandDone done) {
 // ---- Writes that wait
 
 // The first case that applies decides. `flying_bytes` are those of the writes in flight.
-Quota::Verdict Quota::judge(const Write& write, Moment moment, std::size_t flying_bytes) const {
+Quota::Action Quota::judge(const Write& write, Moment moment, std::size_t flying_bytes) const {
   const bool is_new = moment == Moment::arrival;
   const bool fits_quota = has_space_for(static_cast<std::uint64_t>(write.cost));
   // The write may borrow from the reserve what the passing writes have taken from it. Otherwise a
@@ -260,35 +260,34 @@ Quota::Verdict Quota::judge(const Write& write, Moment moment, std::size_t flyin
   // a learner's smaller quota.
   const bool is_too_small = !fits_quota && is_learner() && is_far_over_quota_ && compacts_by_size();
   if (is_new && (has_alarm() || is_too_small)) {
-    if (!fits_disk) return Verdict::no_disk;
-    return fits_quota ? Verdict::go : Verdict::no_quota;
+    if (!fits_disk) return Action::no_disk;
+    return fits_quota ? Action::go : Action::no_quota;
   }
   // The write would not fit even without any history.
   if (moment == Moment::history_measured && write.cost >= decision_.capacity_bytes) {
-    return Verdict::no_quota;
+    return Action::no_quota;
   }
   if (exceeds_disk(write.cost)) {
     // Space may have been freed since the last measurement began.
-    if (write.arrival == disk_measurements_) return Verdict::wait_for_measurement;
+    if (write.arrival == disk_measurements_) return Action::wait_for_measurement;
     // Neither a compaction nor the vacuum will free enough.
-    if (moment == Moment::disk_measured && !can_make_disk_space(write.cost))
-      return Verdict::no_disk;
-    return Verdict::wait;
+    if (moment == Moment::disk_measured && !can_make_disk_space(write.cost)) return Action::no_disk;
+    return Action::wait;
   }
   // Writes keep their order. release() decides in the same turn whether this one may pass.
-  if (is_new && is_awaited()) return Verdict::wait;
+  if (is_new && is_awaited()) return Action::wait;
   // Only an operator can make space.
-  if (!fits_quota && !compacts_by_size()) return Verdict::no_quota;
+  if (!fits_quota && !compacts_by_size()) return Action::no_quota;
   // The waiting write causes a compaction, or the measurement that refuses it.
-  if (!fits_quota && !write.is_admitted) return Verdict::wait;
+  if (!fits_quota && !write.is_admitted) return Action::wait;
   // Earlier writes have taken the disk's space until its next measurement.
-  if (!fits_disk) return Verdict::wait;
+  if (!fits_disk) return Action::wait;
   // The writes in flight must end first.
-  if (is_burst(flying_bytes)) return Verdict::wait;
-  return Verdict::go;
+  if (is_burst(flying_bytes)) return Action::wait;
+  return Action::go;
 }
 
-Quota::Verdict Quota::judge_arrival(std::uint64_t cost) const {
+Quota::Action Quota::judge_arrival(std::uint64_t cost) const {
   return judge({static_cast<std::int64_t>(cost), disk_measurements_}, Moment::arrival,
                core_.proposer.pending_bytes());
 }
@@ -317,12 +316,12 @@ std::vector<OwnProposal> Quota::release(Deadline now) {
       continue;
     }
     Waiting& first = waiting_.front();
-    const Verdict verdict = judge(first, Moment::first_in_queue, flying_bytes);
-    if (verdict == Verdict::no_quota) {
+    const Action action = judge(first, Moment::first_in_queue, flying_bytes);
+    if (action == Action::no_quota) {
       refuse_waiting([cost = first.cost](const Waiting& each) { return each.cost >= cost; });
       break;
     }
-    if (verdict == Verdict::go) {
+    if (action == Action::go) {
       take_disk_space(first.cost);
       flying_bytes += first.proposal.proposal.data.size();
     } else if (!first.proposal.deadline.has_come(now)) {
@@ -390,7 +389,7 @@ void Quota::set_decision(const SizeDecision& decision, const StoreUse& measured)
   // A write that came later may follow a delete that the measurement lacks.
   if (measured.quota.wanted_bytes == 0 || use().quota.wanted_bytes == 0) return;
   refuse_waiting([this](const Waiting& each) {
-    return judge(each, Moment::history_measured) == Verdict::no_quota;
+    return judge(each, Moment::history_measured) == Action::no_quota;
   });
   if (decision.admits_one && is_awaited()) waiting_.front().is_admitted = true;
 }

@@ -102,11 +102,10 @@ class Quota final : public SpaceGate {
   };
   // When a write is judged. Only a fresh measurement ends its hope for space.
   enum class Moment : std::uint8_t { arrival, first_in_queue, disk_measured, history_measured };
-  enum class Verdict : std::uint8_t { go, wait, wait_for_measurement, no_disk, no_quota };
+  enum class Action : std::uint8_t { go, wait, wait_for_measurement, no_disk, no_quota };
 
-  [[nodiscard]] Verdict judge(const Write& write, Moment moment,
-                              std::size_t flying_bytes = 0) const;
-  [[nodiscard]] Verdict judge_arrival(std::uint64_t cost) const;
+  [[nodiscard]] Action judge(const Write& write, Moment moment, std::size_t flying_bytes = 0) const;
+  [[nodiscard]] Action judge_arrival(std::uint64_t cost) const;
   [[nodiscard]] bool can_make_disk_space(std::int64_t cost) const;
   [[nodiscard]] bool has_disk_space_for(std::int64_t cost) const;
   void take_disk_space(std::int64_t cost);

@@ -18,7 +18,7 @@ void RecentPuts::note(Revision newest, Bytes added, std::int64_t disk_limit_byte
   if (notes_.size() > kNotesMax) thin();
 }
 
-// The notes may lie an eighth of their age apart. A missing note only spares more.
+// The notes may lie an eighth of their age apart. A missing note only keeps more history.
 void RecentPuts::thin() {
   const Bytes now = notes_.back().total;
   std::vector<Note> kept{notes_.back()};

@@ -2,7 +2,7 @@
 //
 // Only puts need new space for good. A delete, or another program's temporary file, must not cost
 // history by itself, because that is when people need `undo` and `snapshot save`. So a compaction
-// spares the newest revisions whose puts add up to half of the free space, and at least the last
+// keeps the newest revisions whose puts add up to half of the free space, and at least the last
 // put. For the disk, it uses the highest limit since those revisions began.
 //
 // Say a delete leaves 90 MB free. Later puts of 30 MB are half of the 60 MB that are free then. So

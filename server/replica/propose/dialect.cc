@@ -134,6 +134,13 @@ bool may_drop_ranges(const StateMachine& state) {
   return minor_of(state.cluster_version()) < 7;
 }
 
+bool needs_early_permission(const StateMachine& state, const Request& request) {
+  if (std::holds_alternative<TxnPtr>(request)) return may_drop_ranges(state);
+  const bool deletes = std::holds_alternative<etcdserverpb::DeleteRangeRequest>(request) ||
+                       std::holds_alternative<etcdserverpb::LeaseRevokeRequest>(request);
+  return deletes && minor_of(state.cluster_version()) < 6;
+}
+
 std::optional<etcdserverpb::TxnRequest> with_range_guards(const etcdserverpb::TxnRequest& request) {
   if (std::ranges::none_of(request.success(), reads_at_revision) &&
       std::ranges::none_of(request.failure(), reads_at_revision)) {

@@ -42,8 +42,14 @@ namespace quorate::replica {
 
 // Before 3.7, an etcd that has not proposed a transaction drops the ranges of its two branches
 // unchecked. It then applies writes that the proposer refuses because of such a range. True if the
-// proposer must check the permissions itself, and add with_range_guards().
+// proposer must add with_range_guards().
 [[nodiscard]] bool may_drop_ranges(const StateMachine& state);
+
+// True if the request must not be proposed without the permission, because an etcd might apply it.
+// Such an etcd may drop a transaction's denied range. And before 3.5.36, it checks no permission
+// during a NOSPACE alarm, which may be raised while the request is under way. That alarm stops
+// puts.
+[[nodiscard]] bool needs_early_permission(const StateMachine& state, const Request& request);
 
 // Repeats the ranges at a given revision in a nested transaction at the end of their branch, where
 // every etcd checks them. Nothing if the request has no such range.

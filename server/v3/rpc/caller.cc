@@ -4,9 +4,31 @@
 #include "server/auth/grace_period.h"
 #include "server/auth/identify.h"
 #include "server/auth/jwt/password_claim.h"
+#include "server/replica/propose/dialect.h"
 #include "server/v3/rpc/audit.h"
 
 namespace quorate::v3 {
+namespace {
+
+Status check_entry(const Services& services, const Call& call, const replica::Request& request) {
+  return check_caller(services, call, [&](const auto& /*may*/, const auth::Identity& who) {
+    return services.replica.access().permits(who, request);
+  });
+}
+
+// A refusal counts only on the current state, because a grant may be under way on this member.
+void propose_if_granted(Services& services, const CallPtr& call, replica::Request request,
+                        std::string_view wire, replica::CommandDone done) {
+  services.replica.reads().confirm([&services, call, request = std::move(request),
+                                    wire = std::string{wire},
+                                    done = std::move(done)](Status status) mutable {
+    if (status) status = check_entry(services, *call, request);
+    if (!status) return done(replica::Command{{}, std::move(request), {}}, status.error());
+    propose(services, call, std::move(request), wire, std::move(done));
+  });
+}
+
+}  // namespace
 
 Result<auth::Identity> caller_of(const Services& services, const CallContext& context) {
   const replica::Access& access = services.replica.access();
@@ -49,6 +71,11 @@ void propose(Services& services, const CallPtr& call, replica::Request request,
              std::string_view wire, replica::CommandDone done) {
   auto who = caller_of(services, *call);
   if (!who) return call->fail(who.error());
+  // The proposer itself refuses an anonymous caller.
+  if (!who->is_nobody() && replica::needs_early_permission(services.replica.state(), request) &&
+      !check_entry(services, *call, request)) {
+    return propose_if_granted(services, call, std::move(request), wire, std::move(done));
+  }
   propose_as(*std::move(who), services, *call, std::move(request), wire, std::move(done));
 }
 

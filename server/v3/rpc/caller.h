@@ -57,9 +57,10 @@ void permit_change(Services& services, const CallPtr& call, auth::Action action,
 
 // Proposes with the caller's identity, or fails the call if its token is not valid. The proposal
 // ends with the call. If the call has ended already, nothing is proposed and `done` is dropped.
+// A denied request is not proposed if an etcd might apply it.
 void propose(Services& services, const CallPtr& call, replica::Request request,
              std::string_view wire, replica::CommandDone done);
-// Like propose(), but with the identity `who`.
+// Like propose(), but with the identity `who`, and without a check of its permissions.
 void propose_as(auth::Identity who, Services& services, Call& call, replica::Request request,
                 std::string_view wire, replica::CommandDone done);
 

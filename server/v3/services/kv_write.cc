@@ -175,30 +175,10 @@ void propose_txn(Services& services, const CallPtr& call, TxnPtr request, std::s
           });
 }
 
-// If a permission is revoked after this check, every member refuses the entry for its old auth
-// revision. A refusal is checked again on the current state, because a grant may be under way here.
-void propose_if_permitted(Services& services, const CallPtr& call, TxnPtr request,
-                          std::string_view wire) {
-  const auto check_now = [&services](const Call& caller, const TxnRequest& txn) {
-    return check_caller(services, caller,
-                        [&](const auto& may, const auto& who) { return may.txn(who, txn); });
-  };
-  if (check_now(*call, *request)) return propose_txn(services, call, std::move(request), wire);
-  services.replica.reads().confirm(
-      [&services, call, check_now, request, wire = std::string{wire}](Status status) {
-        if (status) status = check_now(*call, *request);
-        if (!status) return call->fail(status.error());
-        propose_txn(services, call, request, wire);
-      });
-}
-
 void begin_txn(Services& services, const CallPtr& call, TxnPtr request, std::string_view message) {
   if (!needs_entry(services, *request)) {
     if (call->stats != nullptr) call->stats->is_read_only_txn = true;
     return read_txn(services, call, std::move(request));
-  }
-  if (replica::may_drop_ranges(services.replica.state())) {
-    return propose_if_permitted(services, call, std::move(request), message);
   }
   propose_txn(services, call, std::move(request), message);
 }

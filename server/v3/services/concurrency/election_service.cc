@@ -1,6 +1,7 @@
 // All of the Election service but Observe; see election_observe.cc.
 #include "server/v3/services/concurrency/election_service.h"
 
+#include <memory>
 #include <utility>
 
 #include "common/etcd_error.h"
@@ -132,14 +133,15 @@ void election_resign(Services& services, const CallPtr& call, std::string_view m
   if (request.leader().key().empty()) return call->fail(no_leader_key());
   const auto who = caller_of(services, *call);
   if (!who) return call->fail(as_client_error(who.error()));
-  propose_txn(services.replica, *call, *who, withdrawal(place_of(request.leader())),
-              [&services, call](const Result<replica::Applied>& applied) {
-                if (!applied) return call->fail(as_client_error(applied.error()));
-                v3electionpb::ResignResponse response;
-                fill_header(services.header_at(applied->revision), *response.mutable_header());
-                call->send(Reply{response});
-              });
-  call->own_last_proposal(services.replica);
+  const replica::TxnPtr txn =
+      std::make_shared<const etcdserverpb::TxnRequest>(withdrawal(place_of(request.leader())));
+  propose(services, call, txn, txn->SerializeAsString(),
+          [&services, call](const replica::Command&, const Result<replica::Applied>& applied) {
+            if (!applied) return call->fail(as_client_error(applied.error()));
+            v3electionpb::ResignResponse response;
+            fill_header(services.header_at(applied->revision), *response.mutable_header());
+            call->send(Reply{response});
+          });
 }
 
 }  // namespace quorate::v3

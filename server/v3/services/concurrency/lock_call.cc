@@ -131,8 +131,12 @@ class LockCallRun final : public net::Counted<LockCallRun>, public WatchListener
 
   // The client may have called again and won with the same key by the time that a copy arrives.
   void carry_out(const concurrency::Withdraw& step) {
+    etcdserverpb::TxnRequest txn = withdrawal(step.place);
+    // An old etcd might apply a denied withdrawal: see replica::needs_early_permission().
+    const replica::Access& access = services_.replica.access();
+    if (access.is_on() && !access.authorizer().txn(caller_.user(), txn)) return;
     propose_txn(
-        services_.replica, *call_, caller_.user(), withdrawal(step.place),
+        services_.replica, *call_, caller_.user(), std::move(txn),
         [](const Result<replica::Applied>&) {}, replica::Repeat::once);
   }
 

@@ -41,13 +41,13 @@ void lock_unlock(Services& services, const CallPtr& call, std::string_view messa
   const auto who = caller_of(services, *call);
   if (!who) return call->fail(as_client_error(who.error()));
   const std::string wire = deletion.SerializeAsString();
-  propose_as(*who, services, *call, std::move(deletion), wire,
-             [&services, call](const replica::Command&, Result<replica::Applied> applied) {
-               if (!applied) return call->fail(as_client_error(applied.error()));
-               v3lockpb::UnlockResponse response;
-               fill_header(services.header_at(applied->revision), *response.mutable_header());
-               call->send(Reply{response});
-             });
+  propose(services, call, std::move(deletion), wire,
+          [&services, call](const replica::Command&, Result<replica::Applied> applied) {
+            if (!applied) return call->fail(as_client_error(applied.error()));
+            v3lockpb::UnlockResponse response;
+            fill_header(services.header_at(applied->revision), *response.mutable_header());
+            call->send(Reply{response});
+          });
 }
 
 }  // namespace quorate::v3

@@ -53,10 +53,15 @@ void Follower::on_peer_gone(Core& core, MemberId peer) {
 }
 
 // The transport drops a removed member's messages, and so also its order to stand for election.
-void Follower::on_member_removed(Core& core, MemberId member) {
+//
+// A removed etcd leads until it exits. If one voter remains, that etcd takes itself for the sole
+// voter, and confirms reads without asking. So its successor waits for the election timeout.
+void Follower::on_member_removed(Core& core, const ConfApplied& removal) {
+  const MemberId member = removal.change.member;
   if (!core.config.has_failover || member != leader_) return;
   removed_leader_ = member;
-  on_peer_gone(core, member);
+  lose_leader();
+  if (!removal.may_leader_be_etcd || core.conf.voters.size() > 1) on_peer_gone(core, member);
 }
 
 Failover& Follower::lose_leader() {

@@ -36,7 +36,7 @@ class Follower {
   void on_leader_message(Core& core, const Message& message);
   void on_read_index_response(Core& core, const Message& response);
   void on_peer_gone(Core& core, MemberId peer);
-  void on_member_removed(Core& core, MemberId member);
+  void on_member_removed(Core& core, const ConfApplied& removal);
 
   // True if this member still counts on its leader, and so ignores such a candidate.
   [[nodiscard]] bool is_loyal(const Core& core, Cause cause) const;

@@ -90,6 +90,7 @@ struct Applied {  // the state machine has applied all entries up to here, or th
 struct ConfApplied {
   Index index;
   ConfChange change;
+  bool may_leader_be_etcd = false;
 };
 struct Compacted {  // the log may drop the entries up to here, which must be applied
   Index index;

@@ -214,7 +214,7 @@ void Node::State::on(const ConfApplied& event) {
   if (!core.on_conf_applied(event)) return;
   if (auto* const leader = as<Leader>()) return leader->on_conf_changed(core);
   if (as<Follower>() && event.change.type == ConfChangeType::remove) {
-    as<Follower>()->on_member_removed(core, event.change.member);
+    as<Follower>()->on_member_removed(core, event);
   }
 }
 

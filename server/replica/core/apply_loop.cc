@@ -257,7 +257,7 @@ void ApplyLoop::apply_conf_change(Index index, const raftpb::ConfChange& change)
     core_.log.warn("a conf change was refused", {{"error", status.error().message}});
     for_raft.member = MemberId{};
   }
-  core_.consensus.step(raft::ConfApplied{index, for_raft});
+  core_.consensus.step(raft::ConfApplied{index, for_raft, !core_.consensus.leader_takes_pins()});
   core_.state.change_bucket(Bucket::meta, "confState", to_json(node.conf_state()));
   peers_.set_members(core_.state.members());
   parts_.members.respond(RequestId{change.id()}, status);

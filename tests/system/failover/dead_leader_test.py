@@ -73,7 +73,7 @@ def check_planned_stop(members):
 def check_removals(members):
     """Under writes, appends of the removed leader still arrive after its removal."""
     crowd = Crowd(members, seed=1, pause=0.005)
-    while len(members) > 3:
+    while len(members) > 1:
         crowd.await_writes()
         leader = leader_of(members)
         term = term_of(leader)

@@ -74,9 +74,15 @@ void ChangeGate::begin_check(Waiting& first) {
     first.result = Status{};
     return;
   }
-  check_.begin(parsed_change(first.change), [this, check = first.check](const Status& result) {
-    if (!waiting_.empty() && waiting_.front().check == check) waiting_.front().result = result;
-  });
+  // An etcd has permitted the change by its own rules, and cannot be told a refusal.
+  const bool can_be_told = first.origin.is_pinned || first.origin.member == core_.config.id;
+  using Needed = VoterCheck::Needed;
+  const Needed needed = can_be_told ? Needed::all : Needed::majority_afterwards;
+  check_.begin(parsed_change(first.change), needed,
+               [this, check = first.check](const Status& result) {
+                 if (!waiting_.empty() && waiting_.front().check == check)
+                   waiting_.front().result = result;
+               });
 }
 
 bool ChangeGate::append(const SharedBytes& change) {

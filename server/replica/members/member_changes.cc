@@ -156,7 +156,7 @@ Status MemberChanges::check_in_sync(MemberId id) const {
 void MemberChanges::propose_if_safe(RequestId call, const raftpb::ConfChange& change, Done done) {
   if (pending_.size() >= kChangesMax) return done(etcd_error::kTooManyRequests());
   pending_.add(call, call, std::move(done), core_.ticks.deadline());
-  voter_check_->begin(change, [this, call, change](const Status& status) {
+  voter_check_->begin(change, VoterCheck::Needed::all, [this, call, change](const Status& status) {
     Done waiting = pending_.take(call);
     if (!waiting) return;
     if (!status) return waiting(status.error());

@@ -12,14 +12,14 @@
 
 namespace quorate::replica {
 
-void VoterCheck::begin(const raftpb::ConfChange& change, Done done) {
+void VoterCheck::begin(const raftpb::ConfChange& change, Needed needed, Done done) {
   if (!core_.config.strict_reconfig_check) return done(Status{});
   const MemberId id{change.node_id()};
   if (change.type() == raftpb::ConfChangeRemoveNode) return check_removal(id, std::move(done));
   if (change.type() != raftpb::ConfChangeAddNode) return done(Status{});
   const auto context = membership::parse_member(change.context());
   if (context && context->is_promotion) return check_promotion(id, std::move(done));
-  check_addition(std::move(done));
+  check_addition(id, needed, std::move(done));
 }
 
 // An unknown member is refused when the change is applied.
@@ -44,10 +44,12 @@ void VoterCheck::check_promotion(MemberId id, Done done) {
   call_roll(is_safe, std::nullopt, std::move(done));
 }
 
-void VoterCheck::check_addition(Done done) {
-  if (const Status status = membership::may_add_voter(members()); !status) return done(status);
-  const auto is_safe = [this](const RollCall::Present& present) {
-    return membership::has_all_voters(members(), present);
+void VoterCheck::check_addition(MemberId id, Needed needed, Done done) {
+  const Status status = needed == Needed::all ? membership::may_add_voter(members()) : Status{};
+  if (!status) return done(status);
+  const auto is_safe = [this, id, needed](const RollCall::Present& present) {
+    return membership::has_all_voters(members(), present) ||
+           (needed != Needed::all && membership::has_quorum_with(members(), id, present));
   };
   call_roll(is_safe, std::nullopt, std::move(done));
 }

@@ -215,6 +215,7 @@ process_tests = {
   'migration/in_place' : {'args' : with_ctl, 'timeout' : 600},
   'migration/journey' : {'args' : with_ctl, 'timeout' : 900},
   'migration/last_etcd' : {'args' : with_ctl, 'timeout' : 300},
+  'migration/shortcuts' : {'args' : with_ctl, 'timeout' : 600},
   'migration/start_table' : {'args' : with_ctl, 'timeout' : 600},
   'security/access_table' : {},
   'security/certificate_files' : {'args' : with_ctl},

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "common/json/writer.h"
+#include "common/restored_term.h"
 #include "server/http/text_handler.h"
 #include "server/replica/base/errors.h"
-#include "server/replica/base/restored_term.h"
 #include "server/v2/body_call.h"
 #include "server/v2/form.h"
 #include "server/v2/guests.h"
@@ -204,7 +204,7 @@ class KeyCall final : public BodyCall {
 
   [[nodiscard]] bool is_ahead_after_restore() {
     return request_.since > context().v2_store().index().next() &&
-           replica::is_recently_restored(context().replica.node().term(), context().clock.wall());
+           is_recently_restored(context().replica.node().term(), context().clock.wall());
   }
 
   // The index is from the history that the restore has lost, unless this member only lags. The

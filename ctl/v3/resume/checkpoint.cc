@@ -15,7 +15,9 @@
 
 #include "common/client/errors.h"
 #include "common/fs/descriptor.h"
+#include "common/restored_term.h"
 #include "common/text/go_text.h"
+#include "common/text/typed_time.h"
 
 namespace quorate::ctl::v3 {
 namespace {
@@ -106,6 +108,25 @@ std::string position_mismatch(const WatchPosition& saved, const WatchPosition& n
   return {};
 }
 
+// A restored cluster may have reached the saved revision again, but with other changes.
+Outcome<> check_restore(Context& context, Client& client, const std::string& path,
+                        const WatchPosition& saved, Term term) {
+  const auto restored = restore_time_of(term, std::chrono::system_clock::now());
+  struct stat file {};
+  if (!restored || ::stat(path.c_str(), &file) != 0 ||
+      std::chrono::system_clock::from_time_t(file.st_mtime) >= *restored) {
+    return {};
+  }
+  // After a restore that has raised the revision, a script expects the status of a compaction.
+  const auto next = count_key(context, client, saved.key, saved.next_revision);
+  const bool is_compacted = !next && mentions(next.error().message, client::kCompacted);
+  return Failure{is_compacted ? kExitInterrupted : kExitBadInput,
+                 fmt::format("{} was written before the cluster was restored or forced at {}, so "
+                             "changes may be missed. Read the keys again, delete the file, and "
+                             "watch with --rev set to the revision of that read plus 1",
+                             path, local_time(*restored))};
+}
+
 }  // namespace
 
 Checkpoint::Checkpoint(Context& context, std::string path, Consumer consumer,
@@ -136,6 +157,9 @@ Outcome<std::unique_ptr<Checkpoint>> Checkpoint::open(Context& context, Client& 
                                  path, why)};
     }
     position = **saved;
+    const Term term{newest->header().raft_term()};
+    if (auto same = check_restore(context, client, path, position, term); !same)
+      return same.error();
   } else if (request.start_revision() < 0 || request.start_revision() > position.next_revision) {
     return bad_args(fmt::format("with --resume, --rev must be between 1 and the next revision, {}",
                                 position.next_revision));

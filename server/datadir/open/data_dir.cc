@@ -416,7 +416,7 @@ class Opening {
   void leave_member_alone(const Roster& roster) {
     membership::Member member = self();
     if (roster.members.is_removed(member.id)) member.id = unused_id(roster);
-    auto forced = leave_alone(member, roster, out_.raft);
+    auto forced = leave_alone(member, roster, out_.raft, clock_.wall());
     if (!forced) {
       refuse("--force-new-cluster cannot create a cluster from data directory " +
              paths_.root.string() + ": " + forced.error().message +

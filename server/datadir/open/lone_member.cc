@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "common/restored_term.h"
 #include "proto/raft.pb.h"
 #include "server/membership/member_json.h"
 
@@ -70,13 +71,15 @@ class ForcedChanges {
 
 }  // namespace
 
-Result<raft::Persist> leave_alone(const Member& self, Roster roster, const raft::Restored& raft) {
+Result<raft::Persist> leave_alone(const Member& self, Roster roster, const raft::Restored& raft,
+                                  Clock::Wall now) {
   if (roster.members.size() == 0) {
     return Error{Code::failed_precondition, "this member has not received any data yet"};
   }
   // A new term distinguishes these entries from the entries that founded the cluster.
   const Term term = raft.hard_state.term.next();
   const Index last{raft.start_index.value() + raft.entries.size()};
+  const bool removes_voter = roster.conf.voters != std::vector{self.id};
   ForcedChanges changes{roster, term, last};
   changes.make_voter(self);
   changes.remove_all_but(self.id);
@@ -88,6 +91,11 @@ Result<raft::Persist> leave_alone(const Member& self, Roster roster, const raft:
   out.hard_state = out.entries.empty()
                        ? raft::HardState{raft.hard_state.term, raft.hard_state.vote, last}
                        : raft::HardState{term, MemberId{}, out.entries.back().index};
+  // A removed voter may have had newer writes, so the next election takes its term from the clock,
+  // as after a restore. The entries keep their term, by which rivals compare their logs.
+  if (const Term by_clock = restored_term_at(now); removes_voter && by_clock > term) {
+    out.hard_state->term = Term{by_clock.value() - 1};
+  }
   return out;
 }
 

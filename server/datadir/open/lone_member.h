@@ -1,6 +1,7 @@
 // --force-new-cluster: a member goes on alone when the others are lost for good.
 #pragma once
 
+#include "common/clock.h"
 #include "common/result.h"
 #include "server/datadir/roster.h"
 #include "server/membership/members.h"
@@ -17,6 +18,6 @@ namespace quorate::datadir {
 //
 // Requires: `roster` is the roster at the end of the WAL, and `self` was not removed.
 [[nodiscard]] Result<raft::Persist> leave_alone(const membership::Member& self, Roster roster,
-                                                const raft::Restored& raft);
+                                                const raft::Restored& raft, Clock::Wall now);
 
 }  // namespace quorate::datadir

@@ -69,8 +69,8 @@ class Import {
   }
   [[nodiscard]] Revision meta_revision(std::string_view key) const;
   [[nodiscard]] Revision compacted() const;
-  // Every member's WAL starts after the entries that would have added the members.
-  [[nodiscard]] Index applied() const { return Index{import_.cluster.members().size()}; }
+  [[nodiscard]] bool is_bumped_unasked() const { return bumped_ && !import_.revisions_skipped; }
+  [[nodiscard]] Index applied() const;
   static constexpr Term kTerm{1};
 
   const SnapshotImport& import_;
@@ -139,6 +139,15 @@ Status Import::copy() {
   begin_cluster(backend);
   backend.finish();
   return {};
+}
+
+// Every member's WAL starts after the entries that would have added the members, as with etcdutl.
+// But etcdutl raises no revision unasked, and Raft must see that difference. So such a raise counts
+// as one more entry. If a member with that entry leads, it sends its state to the others. Otherwise
+// the leader's first entry takes that index, and the member stops.
+// Requires: the keys are copied.
+Index Import::applied() const {
+  return Index{import_.cluster.members().size() + (is_bumped_unasked() ? 1 : 0)};
 }
 
 // ---- The keys
@@ -340,11 +349,16 @@ Status Import::write_log() const {
 
 // etcdutl counts from the last row, even if the compacted revision is higher.
 void Import::warn_of_bump() const {
-  if (!bumped_ || import_.revisions_skipped) return;
+  if (!is_bumped_unasked()) return;
+  const std::int64_t from_last_row = bumped_->value() - last_row_.value();
+  const std::string for_etcdutl = from_last_row == kKubernetesBump
+                                      ? ""
+                                      : " (in etcdutl: " + std::to_string(from_last_row) + ")";
   log_.warn(
       "this is the data of Kubernetes, so the revision was raised and marked as compacted: its "
-      "clients then drop their caches. A member that etcdutl restores needs --bump-revision=" +
-          std::to_string(bumped_->value() - last_row_.value()) +
+      "clients then drop their caches. If etcdutl or Quorate 0.10.0 restores any member, restore "
+      "every member with --bump-revision=" +
+          std::to_string(kKubernetesBump) + for_etcdutl +
           " --mark-compacted. To keep the revisions, restore all members with --bump-revision=0",
       {{"new-revision", bumped_->value()}});
 }

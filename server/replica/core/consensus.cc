@@ -2,12 +2,12 @@
 
 #include <utility>
 
+#include "common/restored_term.h"
 #include "common/text/hex.h"
 #include "server/raft/configuration.h"
 #include "server/raft/entry_log.h"
 #include "server/replica/apply/state_machine.h"
 #include "server/replica/base/errors.h"
-#include "server/replica/base/restored_term.h"
 #include "server/replica/core/apply_loop.h"
 #include "server/replica/core/lease_coordinator.h"
 #include "server/replica/core/proposer.h"
@@ -50,8 +50,14 @@ bool is_from_other_cluster(const raft::Message& message, const raft::Node& node)
 }
 
 // A standby may hold the only copy of the writes that the voters have lost.
-std::string conflict_message(raft::LogConflict conflict, const Config& config) {
+std::string conflict_message(raft::LogConflict conflict, const raft::Node& node,
+                             const Config& config) {
   std::string message = message_about(conflict);
+  if (has_only_restored_log(node)) {
+    message +=
+        ". If you have done that with different tools, this member may have raised the revision of "
+        "Kubernetes unasked: restore all again, with the same --bump-revision";
+  }
   if (conflict == raft::LogConflict::foreign_entries && config.is_read_replica) {
     message +=
         ". To keep the data of this read replica: stop the voters, and start it once with "
@@ -63,13 +69,18 @@ std::string conflict_message(raft::LogConflict conflict, const Config& config) {
 // A write that the disk has lost at the end of the WAL looks like one that a power cut interrupted.
 // Only the leader knows that this member acknowledged it, so its word counts as corruption. With
 // foreign entries, either log may be the one to keep.
-void halt_for(raft::LogConflict conflict, const Config& config, Lifecycle& lifecycle) {
-  const std::string reason = conflict_message(conflict, config);
+void halt_for(raft::LogConflict conflict, const raft::Node& node, const Config& config,
+              Lifecycle& lifecycle) {
+  const std::string reason = conflict_message(conflict, node, config);
   if (conflict == raft::LogConflict::lost_entries) return lifecycle.halt_corrupt(reason);
   lifecycle.halt(reason);
 }
 
 }  // namespace
+
+bool has_only_restored_log(const raft::Node& node) {
+  return node.first_index() > Index{1} && node.term_of(node.last_index()) == Term{1};
+}
 
 Consensus::Consensus(const Core& core, const Ports& ports, Parts parts, raft::Restored restored,
                      Rng rng)
@@ -141,7 +152,7 @@ void Consensus::send(raft::Message message) {
 }
 
 void Consensus::carry_out(raft::Actions actions) {
-  if (actions.conflict) halt_for(*actions.conflict, core_.config, core_.lifecycle);
+  if (actions.conflict) halt_for(*actions.conflict, node_, core_.config, core_.lifecycle);
   if (actions.persist) persist(std::move(*actions.persist));
   for (raft::Message& message : actions.send) offer_pins(message);
   if (!actions.send.empty()) peers_.send(std::move(actions.send));

@@ -72,4 +72,7 @@ class Consensus {
   LagLog lag_{node_, core_.log};
 };
 
+// True if the log begins with a restore, and has no entry of a leader.
+[[nodiscard]] bool has_only_restored_log(const raft::Node& node);
+
 }  // namespace quorate::replica

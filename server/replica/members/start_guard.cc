@@ -36,8 +36,12 @@ void StartGuard::ask(MemberId voter) {
   const raft::HardState own = core_.consensus.node().hard_state();
   peers_.probe(voter, [this, voter, own](const Result<std::optional<Position>>& response) {
     asked_.erase(voter);
+    restored_.erase(voter);
     if (!response || !*response) return;
     const Position& position = **response;
+    if (!position.has_first_entry && position.last == core_.consensus.node().last_index()) {
+      restored_.insert(voter);
+    }
     // A leader holds every entry that was committed up to its term (Raft §5.4.3). One that this
     // member does not follow may lead a new cluster: an initial member keeps its ids if it loses
     // its disk.
@@ -88,8 +92,13 @@ bool StartGuard::must_wait() const {
 bool StartGuard::ignores(const raft::Message& message) const {
   const bool asks_for_vote =
       message.type == raft::MessageType::vote || message.type == raft::MessageType::pre_vote;
-  return asks_for_vote && awaits_copy() && message.log_term <= Term{1} &&
-         !holders_.contains(message.from);
+  if (!asks_for_vote) return false;
+  if (message.log_term <= Term{1}) return awaits_copy() && !holders_.contains(message.from);
+  // While a majority has only the restored log, the restored cluster has committed nothing, and
+  // needs no other candidate. The other voters get a request timeout to say so.
+  const raft::Node& node = core_.consensus.node();
+  return has_only_restored_log(node) && (restored_.size() >= node.conf_state().voters.size() / 2 ||
+                                         core_.ticks.now() < core_.config.request_timeout_ticks);
 }
 
 bool StartGuard::does_majority_serve() const {

@@ -9,6 +9,9 @@
 //   starts with its old data. It has the longest log, and would replay it over the restored data.
 //   A true member may be needed as the next leader, so this case ends soon after that majority.
 //
+// A restored member also gives no vote to a longer log while a majority has only the restored one.
+// Otherwise member 3 of the last example would win the first election if it started early enough.
+//
 // If the positions show that all voters are starting, no leader can be left. The member then takes
 // part in a failover at once (server/raft/failover.h), which deposes nobody if that is wrong.
 #pragma once
@@ -39,8 +42,9 @@ class StartGuard {
 
   Core core_;
   PeerPort& peers_;
-  std::set<MemberId> asked_;    // the voters that have yet to respond
-  std::set<MemberId> holders_;  // of data, by their last response
+  std::set<MemberId> asked_;     // the voters that have yet to respond
+  std::set<MemberId> holders_;   // of data, by their last response
+  std::set<MemberId> restored_;  // the voters with the same restored log, by their last response
   // A voter counts as serving until then. 0: it has only responded as a starting member.
   std::map<MemberId, std::uint64_t> serves_until_tick_;
 };

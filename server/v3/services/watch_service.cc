@@ -8,10 +8,10 @@
 #include <utility>
 #include <variant>
 
+#include "common/restored_term.h"
 #include "server/auth/errors.h"
 #include "server/auth/grace_period.h"
 #include "server/replica/base/errors.h"
-#include "server/replica/base/restored_term.h"
 #include "server/v3/large/event_memory.h"
 #include "server/v3/rpc/audit.h"
 #include "server/v3/rpc/caller.h"
@@ -119,8 +119,7 @@ class Watching final : public net::Counted<Watching>,
   void ask(const watch::ProgressRequest& /*request*/) { stream_->ask_progress(); }
 
   [[nodiscard]] bool is_after_restore() const {
-    return replica::is_recently_restored(services_.replica.node().term(),
-                                         std::chrono::system_clock::now());
+    return is_recently_restored(services_.replica.node().term(), std::chrono::system_clock::now());
   }
   // After a restore, a client resumes its watch at a revision of the lost history, and would miss
   // all changes up to there. But the client may also come from a member that is ahead of this one.

@@ -3,6 +3,7 @@
 import contextlib
 import datetime
 import json
+import os
 import re
 import shutil
 import signal
@@ -17,7 +18,7 @@ from support.cluster import form, leader_of, start_all
 from support.cluster_member import await_same_hash, check_everywhere
 from support.ctl import CTL, endpoints
 from support.encoding import b64
-from support.etcd import needs_etcd, peer_program
+from support.etcd import ETCD, needs_etcd, peer_program
 from support.preload import build_library, preloading
 from support.waiting import WAIT_SECONDS, wait_for
 
@@ -125,6 +126,18 @@ class TermTest(CountersCase):
         members[0].start("--force-new-cluster")
         self.assertAlmostEqual(term_of(members[0]), time.time() - EPOCH, delta=HOUR)
 
+    def test_a_forced_member_jumps_only_if_it_removes_a_voter(self):
+        member = self.single()
+        absent = {"peerURLs": [self.member("b").peer_url]}
+        member.ask("cluster/member/add", {**absent, "isLearner": True})
+        stop(member)
+        self.assertLess(term_of(member.start("--force-new-cluster")), 10)
+        stop(member)
+        member.start().ask("cluster/member/add", {"peerURLs": [self.member("c").peer_url]})
+        member.kill()
+        member.start("--force-new-cluster")
+        self.assertAlmostEqual(term_of(member), time.time() - EPOCH, delta=HOUR)
+
     def test_a_wrong_clock_gives_a_term_that_fits_31_bits(self):
         member = self.single()
         self.save(member)
@@ -224,33 +237,101 @@ class BumpTest(CountersCase):
                             status=0)
         self.assertIn(f'"new-revision": {2 + BUMP}', done.stderr.decode())
 
-    def two_of_three(self):
-        """Restores and starts two members. Returns all three, and the flags that were printed."""
+
+class MixedRestoreTest(CountersCase):
+    """The members restore one snapshot of Kubernetes, but only Quorate raises its revision."""
+
+    def plan(self, etcds=""):
+        """Returns the members a, b and c, of which those in `etcds` run etcd."""
         source = self.single(name="source")
         source.put("pod", POD)
         self.save(source)
         source.kill()
-        members = self.planned("abc")
-        for member in members[:2]:
-            said = self.restore("s.db", member, cluster=members)
-        start_all(members[:2])
-        return members, re.search(r"etcdutl restores needs (\S+) (\S+)\.", said).groups()
+        self.members = self.planned("abc")
+        for member in self.members:
+            if member.name in etcds:
+                member.use(ETCD)
+        return self.members
 
-    def test_the_printed_flags_give_the_same_history(self):
-        members, flags = self.two_of_three()
-        self.restore("s.db", members[2], *flags, cluster=members)
-        members[2].start()
-        await_same_hash(members)
+    def restore_as_quorate(self, *members, flags=()):
+        return [self.restore("s.db", each, *flags, cluster=self.members) for each in members][0]
+
+    def restore_as_etcd(self, *members):
+        for member in members:
+            subprocess.run([peer_program("etcdutl") or peer_program("etcdctl"), "snapshot",
+                            "restore", self.path("s.db"), f"--data-dir={member.directory}",
+                            f"--name={member.name}", *member.cluster_flags(self.members)],
+                           check=True, capture_output=True)
+
+    def check_all_go_on_from(self, revision):
+        self.assertEqual([revision_of(member) for member in self.members], [revision] * 3)
+        self.members[0].put("k", "new")
+        for member in self.members:
+            (pair,) = member.ask("kv/range", {"key": b64("k")})["kvs"]
+            self.assertEqual(int(pair["mod_revision"]), revision + 1)
+
+    def test_the_printed_flags_give_the_same_history_and_the_index_of_etcdutl(self):
+        a, b, c = self.plan()
+        said = self.restore_as_quorate(a)
+        flags = re.search(r"restore every member with (\S+) (\S+)\.", said).groups()
+        self.restore_as_quorate(b, c, flags=flags)
+        logs = [self.ctl("snapshot", "status", each.directory, "-w=json") for each in (a, b)]
+        self.assertEqual([json.loads(each)["lastIndex"] for each in logs], [4, 3])
+        start_all([a, b])
+        c.start()
+        self.check_all_go_on_from(2 + BUMP)
+        await_same_hash(self.members)
 
     @needs_etcd
-    def test_a_member_that_etcd_restored_without_the_flags_is_refused(self):
-        members, _ = self.two_of_three()
-        third = members[2]
-        subprocess.run([peer_program("etcdutl") or peer_program("etcdctl"), "snapshot", "restore",
-                        self.path("s.db"), f"--data-dir={third.directory}", f"--name={third.name}",
-                        *third.cluster_flags(members)], check=True, capture_output=True)
-        self.assertIn("found data inconsistency with peers", self.refusal(third))
-        self.assertNotIn("ready to serve client requests", third.log())
+    def test_an_etcd_gets_the_state_of_a_raised_majority(self):
+        a, b, c = self.plan(etcds="c")
+        self.restore_as_quorate(a, b)
+        self.restore_as_etcd(c)
+        start_all([a, b, c])
+        self.check_all_go_on_from(2 + BUMP)
+
+    @needs_etcd
+    def test_a_late_etcd_gets_the_raised_state(self):
+        a, b, c = self.plan(etcds="c")
+        self.restore_as_quorate(a, b)
+        self.restore_as_etcd(c)
+        start_all([a, b])
+        c.start()
+        self.check_all_go_on_from(2 + BUMP)
+
+    @needs_etcd
+    def test_two_etcds_get_the_raised_state_if_quorate_leads(self):
+        a, b, c = self.plan(etcds="bc")
+        self.restore_as_quorate(a)
+        self.restore_as_etcd(b, c)
+        start_all([a, b])
+        c.start()
+        self.check_all_go_on_from(2 + BUMP)
+
+    @needs_etcd
+    def test_a_raised_member_stops_if_etcd_leads_and_its_advice_works(self):
+        a, b, c = self.plan(etcds="bc")
+        self.restore_as_quorate(a)
+        self.restore_as_etcd(b, c)
+        start_all([b, c])
+        self.assertIn("restore all again, with the same --bump-revision", self.refusal(a))
+        self.assertNotIn("ready to serve client requests", a.log())
+        for member in self.members:
+            member.kill()
+            shutil.rmtree(member.directory)
+        self.restore_as_quorate(a, flags=["--bump-revision=0"])
+        self.restore_as_etcd(b, c)
+        start_all([b, c])
+        a.start()
+        self.check_all_go_on_from(2)
+
+    @needs_etcd
+    def test_empty_initial_members_of_both_kinds_get_the_raised_state(self):
+        a, b, c = self.plan(etcds="c")
+        self.restore_as_quorate(a)
+        start_all([a, b])
+        c.start()
+        self.check_all_go_on_from(2 + BUMP)
 
 
 class WatchTest(CountersCase):
@@ -299,6 +380,24 @@ class WatchTest(CountersCase):
     def test_a_cluster_that_was_not_restored_lets_a_watch_wait(self):
         self.check_waits(self.single(), ahead=5)
 
+    def test_a_term_far_ahead_of_the_clock_marks_no_restore(self):
+        (member,) = self.restored("a")
+        stop(member)
+        self.set_clock(member, -2 * HOUR)
+        self.check_waits(member.start(), ahead=5)
+
+    def test_a_watch_from_the_writes_that_a_forced_member_has_missed_ends(self):
+        survivor, *others = members = self.cluster("abc")
+        survivor.put("k", "kept")
+        survivor.kill()
+        for _ in range(5):
+            wait_for("the others have a leader", lambda: leader_of(others)).put("k", "lost")
+        for member in members:
+            member.kill()
+        self.check_ends(survivor.start("--force-new-cluster"))
+        stop(survivor)
+        self.check_ends(survivor.start())
+
     def test_a_member_that_lags_ends_no_watch(self):
         members = self.restored("abc")
         leader = leader_of(members)
@@ -336,6 +435,44 @@ class WatchTest(CountersCase):
             response = watch.getresponse()
             v2_client.ask(member, "PUT", "/k", value="next")
             self.assertEqual(json.load(response)["node"]["value"], "next")
+
+
+class ResumeTest(CountersCase):
+    def resume(self, member, age):
+        """Resumes at revision 2, from a file that is so many seconds old. Returns the exit status
+        and the messages. The status is None if the watch delivers a change."""
+        self.write("position", f'cluster {int(cluster_of(member)):x}\nkey "k"\nrange_end ""\n'
+                               "next_revision 2\n".encode())
+        os.utime(self.path("position"), (time.time() - age,) * 2)
+        with subprocess.Popen([CTL, endpoints(member), "watch", "k", "--resume=position"],
+                              cwd=self.directory, text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.PIPE) as watch:
+            if not watch.stdout.readline():
+                return watch.wait(WAIT_SECONDS), watch.stderr.read()
+            watch.kill()
+            return None, ""
+
+    def test_a_file_from_before_the_restore_is_refused(self):
+        (member,) = self.restored("a")
+        status, said = self.resume(member, age=HOUR)
+        self.assertEqual(status, 3)
+        self.assertIn("position was written before the cluster was restored", said)
+        self.assertLess(os.stat(self.path("position")).st_mtime, time.time() - HOUR + 1)
+        self.assertIsNone(self.resume(member, age=0)[0])
+
+    def test_a_raised_revision_still_counts_as_a_compaction(self):
+        (member,) = self.restored("a")
+        self.restore_all([member], "--bump-revision=100", "--mark-compacted")
+        self.assertEqual(self.resume(member.start(), age=HOUR)[0], 5)
+
+    def test_a_term_that_marks_no_restore_refuses_no_file(self):
+        member = self.single()
+        member.put("k", "saved")
+        self.assertIsNone(self.resume(member, age=time.time())[0])
+        self.save(member)
+        self.restore_all([member])
+        self.set_clock(member, 2 * HOUR)
+        self.assertIsNone(self.resume(member.start(), age=0)[0])
 
 
 if __name__ == "__main__":

@@ -176,6 +176,34 @@ class HistoryTest(MemberCase):
                 leader_of(members[:2])
                 check_everywhere(members[:2], {"k": "new"})
 
+    def test_an_old_member_that_starts_before_the_first_election_does_not_undo_the_restore(self):
+        *restored, old = members = self.cluster("abc")
+        old.put("k", "saved")
+        ctl_output(endpoints(old), "snapshot", "save", self.path("backup.db"))
+        old.put("k", "unwanted")
+        for member in members:
+            member.kill()
+        for member in restored:
+            shutil.rmtree(member.directory)
+            self.restore(self.path("backup.db"), member, members)
+            member.spawn("--election-timeout=4000")  # the old member stands for election first
+        for member in restored:
+            member.await_line("serving peer traffic", times=2)
+        self.assertIn("contradicts entries", self.refusal(old))
+        check_everywhere([member.await_ready() for member in restored], {"k": "saved"})
+
+    def test_a_restored_member_that_comes_late_gives_the_others_a_majority_again(self):
+        survivor, lost, late = members = self.initial_members()
+        snapshot = self.snapshot("green")
+        for member in members:
+            self.restore(snapshot, member, members)
+        start_all([survivor, lost])
+        survivor.put("later", "too")
+        lost.kill()
+        survivor.kill()
+        start_all([survivor, late])
+        check_everywhere([late], {"colour": "green", "later": "too"})
+
     def test_a_member_that_starts_on_an_old_copy_of_its_disk_stops_or_repairs_itself(self):
         members = self.cluster("abc", "--election-timeout=2000")
         leader = leader_of(members)

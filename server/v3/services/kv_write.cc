@@ -187,7 +187,14 @@ void begin_txn(Services& services, const CallPtr& call, TxnPtr request, std::str
 
 void kv_put(Services& services, const CallPtr& call, std::string_view message) {
   replica::PutView request;
-  if (!replica::parse_put(message, request)) return call->fail(unmarshal_error());
+  if (!replica::parse_put(message, request)) {
+    // Protobuf skips groups, and fields of another wire type. They must not reach the Raft log,
+    // where a member with a strict parser would stop at them.
+    etcdserverpb::PutRequest parsed;
+    if (!parse_or_fail(message, *call, parsed)) return;
+    parsed.DiscardUnknownFields();
+    return kv_put(services, call, parsed.SerializeAsString());
+  }
   if (const Status status = check(request); !status) return call->fail(status.error());
   // `call = call` makes the capture non-const, so the lambda moves without an allocation.
   propose(services, call, request, message,

@@ -191,6 +191,13 @@ class Entries(SnapshotCase):
         number_for_key = b"\x08\x01"
         send("KV/DeleteRange", field(1, b"key") + number_for_key)
         send("KV/Txn", field(2, field(2, field(1, b"key") + number_for_key)))
+        group = b"\xa3\x06\xa4\x06"
+        for skipped in (number_for_key, field(3, b"bytes for the lease"), group):
+            send("KV/Put", field(1, b"put") + field(2, skipped) + skipped)
+            found = self.etcd.client.call("KV/Range", {"key": b"put"})
+            self.assertEqual(found["kvs"][0]["value"], skipped)
+        self.assertIn("key is not provided", failure_of(lambda: send("KV/Put", number_for_key))[1])
+        self.assertIn("unmarshalling", failure_of(lambda: send("KV/Put", b"\x0a\x05cut"))[1])
         send("Lease/LeaseGrant", b"\x08\x64" + field(1, b"bytes for the TTL"))
         send("Auth/RoleAdd", field(1, b"role") + number_for_key)
         # We merge the two puts of one operation. etcd before 3.7 would take only the second.

@@ -79,7 +79,7 @@ class Shortcuts:
         leader.start()
         check_same_history(members)
 
-    def test_a_silent_leader_confirms_no_stale_read(self):
+    def test_an_unreachable_leader_confirms_no_stale_read(self):
         leader, *others = members = self.start("ab")
         with paused(leader.process):
             insist(leader_among(others), "KV/Put", {**KEY, "value": b"new"})

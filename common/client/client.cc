@@ -7,6 +7,9 @@ namespace {
 
 constexpr int kAttemptsMax = 100;
 constexpr std::chrono::nanoseconds kPause = std::chrono::milliseconds{25};
+// A rotation changes the password and its file one after the other, and logins fail in between.
+constexpr int kRotationAttemptsMax = 30;
+constexpr std::chrono::seconds kRotationPause{1};
 
 grpc::ChannelOptions aimed_at(const Address& address, grpc::ChannelOptions options) {
   const Url& to = address.numeric;
@@ -89,13 +92,14 @@ class Client::Attempts final : public Pending {
     client_.token_.clear();
     etcdserverpb::AuthenticateRequest request;
     request.set_name(client_.login_.credentials_.user);
-    request.set_password(client_.login_.credentials_.password);
+    request.set_password(client_.login_.credentials_.newest_password());
     grpc::CallOptions options{options_.deadline, options_.metadata, options_.fails_fast};
     if (options.deadline) *options.deadline += options_.login_grace;
     call_ = grpc::start_unary<Response>(client_.channel_, rpc::kAuthenticate.path, request, options,
                                         [this](const Result<Response>& response) {
                                           if (!response) return on_failed_login(response.error());
                                           client_.token_ = response->token();
+                                          client_.has_logged_in_ = true;
                                           if (!request_) return finish(std::string{});
                                           after_pause(&Attempts::send);
                                         });
@@ -104,6 +108,12 @@ class Client::Attempts final : public Pending {
   void on_failed_login(const Error& error) {
     if (mentions(error.message, kAuthNotEnabled)) {
       return request_ ? finish(refusal_) : finish(std::string{});
+    }
+    const bool may_be_rotated = client_.has_logged_in_ &&
+                                client_.login_.credentials_.reread_password &&
+                                mentions(error.message, kAuthFailed);
+    if (may_be_rotated && attempts_ < kRotationAttemptsMax && has_attempt_left()) {
+      return pause_.set(kRotationPause, [this] { log_in(); });
     }
     const bool may_ask_member = client_.endpoint_count_ > 1 && may_be_no_member(error.message);
     if ((!may_ask_member && !client_.may_ask_voter(error)) || !has_attempt_left()) {

@@ -100,6 +100,7 @@ class Client {
 
   const Login login_;
   std::string token_;
+  bool has_logged_in_ = false;  // at any time
   const std::size_t endpoint_count_;
   Rng rng_{random_seed()};
   grpc::Channel channel_;

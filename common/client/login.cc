@@ -25,7 +25,7 @@ bool Login::is_withheld_from(const std::string& url) const {
 std::optional<std::string> Login::basic_authorization(const std::string& url) const {
   if (!has_password() || is_withheld_from(url)) return std::nullopt;
   std::string value = "Basic ";
-  json::append_base64(credentials_.user + ':' + credentials_.password, value);
+  json::append_base64(credentials_.user + ':' + credentials_.newest_password(), value);
   return value;
 }
 

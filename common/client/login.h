@@ -3,6 +3,7 @@
 // through this class, which applies may_send_login().
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -13,6 +14,11 @@ namespace quorate::client {
 struct Credentials {
   std::string user;
   std::string password;
+  std::function<std::string()> reread_password{};  // set if the password's file may be replaced
+
+  [[nodiscard]] std::string newest_password() const {
+    return reread_password ? reread_password() : password;
+  }
 };
 
 class Login {

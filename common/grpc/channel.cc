@@ -20,16 +20,22 @@ using std::chrono::nanoseconds;
 constexpr std::uint32_t kEnhanceYourCalm = 11;  // RFC 9113 §7
 // TCP repeats a lost SYN after this time, and then backs off (RFC 6298 §2.1, §5.5).
 constexpr std::chrono::seconds kFirstSynTimeout{1};
+constexpr std::chrono::seconds kSilenceBeforeProbe{1};
+// A probed endpoint keeps its turn in the round robin for this long.
+constexpr std::chrono::milliseconds kProbeTimeout{250};
 
 // One endpoint and the state of its connection.
 struct Target {
-  Target(EventLoop& loop, std::string_view text) : endpoint{parse_endpoint(text)}, retry{loop} {}
+  Target(EventLoop& loop, std::string_view text)
+      : endpoint{parse_endpoint(text)}, retry{loop}, probe_timer{loop} {}
 
   const Endpoint endpoint;
   std::unique_ptr<Link> link;  // null: not connected and not trying to
   EventLoop::Instant dialed;
   bool is_ready = false;
+  bool is_probed = false;  // and has not responded yet
   Timer retry;
+  Timer probe_timer;      // runs for kProbeTimeout after a probe
   nanoseconds backoff{};  // before the next attempt
   Error last_error;
   nanoseconds keepalive_time{};
@@ -65,6 +71,8 @@ class Channel::State final : public CallState::Host {
   void on_retired_closed(Link* link, const Error& error);
   void bury(std::unique_ptr<Link> link, const Error& error);
   void fail_if_hopeless(CallState& call);
+  void probe_silent_targets();
+  void place_waiting();
   void place(const std::shared_ptr<CallState>& call);
   bool begin(Target& target, const std::shared_ptr<CallState>& call);
   Metadata request_fields(const Target& target, const CallState& call) const;
@@ -103,6 +111,9 @@ ConnectionOptions Channel::State::connection_options(const Target& target) const
   ConnectionOptions options;
   options.h2.message_bytes_max = options_.receive_bytes_max;
   options.tls = options_.tls;
+  if (options_.renewable_tls != nullptr) {
+    if (const auto newest = options_.renewable_tls->newest()) options.tls = *newest;
+  }
   options.server_name =
       options_.tls_server_name.empty() ? target.endpoint.server_name : options_.tls_server_name;
   options.connect_timeout = options_.connect_timeout;
@@ -126,6 +137,12 @@ void Channel::State::on_ready(Target& target) {
   target.is_ready = true;
   target.last_error = {};
   target.backoff = options_.backoff_first;
+  target.is_probed = false;
+  target.probe_timer.cancel();
+  place_waiting();
+}
+
+void Channel::State::place_waiting() {
   // place() may queue a call again.
   for (std::size_t left = waiting_.size(); left > 0 && !waiting_.empty(); --left) {
     const auto call = std::move(waiting_.front());
@@ -222,10 +239,21 @@ std::shared_ptr<CallState> Channel::State::start(std::string_view method,
   return call;
 }
 
+void Channel::State::probe_silent_targets() {
+  for (const auto& target : targets_) {
+    if (!target->is_ready || !target->link->probe_if_silent(kSilenceBeforeProbe)) continue;
+    target->is_probed = true;
+    target->probe_timer.set(kProbeTimeout, [this] { place_waiting(); });
+  }
+}
+
 void Channel::State::place(const std::shared_ptr<CallState>& call) {
+  if (targets_.size() > 1) probe_silent_targets();
   for (std::size_t tried = 0; tried < targets_.size(); ++tried) {
-    Target& target = *targets_[next_target_++ % targets_.size()];
-    if (target.is_ready && begin(target, call)) return;
+    Target& target = *targets_[next_target_ % targets_.size()];
+    if (target.probe_timer.is_set()) break;
+    ++next_target_;
+    if (target.is_ready && !target.is_probed && begin(target, call)) return;
   }
   if (waiting_.size() >= options_.waiting_calls_max) {
     call->finish_soon({Code::unavailable, "too many calls are waiting for a connection"});

@@ -1,6 +1,8 @@
 // Makes calls to a cluster through any of its endpoints, as etcd's client does:
 //  - The first call connects to all endpoints. Calls go round robin over the connected endpoints.
 //    While there is none, calls wait until their deadline.
+//  - With several endpoints, a connection that has been silent gets a call only after it has
+//    responded to a probe. Its server may have frozen or vanished, and TCP does not report that.
 //  - The channel reconnects in the background, and waits longer after each failure.
 //  - The channel silently retries a call that the server certainly did not start. The caller must
 //    retry any other call, because only the caller knows what may be done twice.
@@ -25,7 +27,9 @@ namespace quorate::grpc {
 struct ChannelOptions {
   std::vector<std::string> endpoints;  // see parse_endpoint
   dial::TlsContext tls;                // null: plaintext, to all of them
-  std::string tls_server_name;         // instead of each endpoint's host; empty = the host
+  // If set, each new connection gets its newest context in place of `tls`.
+  std::shared_ptr<dial::RenewableTlsContext> renewable_tls;
+  std::string tls_server_name;  // instead of each endpoint's host; empty = the host
   std::string user_agent = "quorate";
   std::size_t send_bytes_max = std::size_t{2} << 20;  // of one message
   std::size_t receive_bytes_max = 0x7fffffff;         // of one message

@@ -47,6 +47,7 @@ struct Connection::State : std::enable_shared_from_this<State> {
   bool is_going_away = false;
   bool is_writing = false;
   bool is_ping_awaited = false;
+  bool is_probed = false;
   bool is_flush_posted = false;
   std::optional<dial::Stream> stream;  // none: the connection is closed
 
@@ -76,12 +77,11 @@ struct Connection::State : std::enable_shared_from_this<State> {
     if (is_ping_awaited) arm_keepalive();
     const Status ok = h2.receive(bytes);
     if (h2.is_ready() && !is_ready) on_ready();
+    const bool was_probed = std::exchange(is_probed, false);
     dispatch();
-    if (!ok) {
-      close(ok.error());
-    } else {
-      flush();
-    }
+    if (!ok) return close(ok.error());
+    flush();
+    if (was_probed && stream && !is_going_away) events.ready();
   }
 
   void on_ready() {
@@ -141,7 +141,7 @@ struct Connection::State : std::enable_shared_from_this<State> {
 
   void on_keepalive() {
     const auto silence = steady_clock::now() - last_heard;
-    if (h2.open_streams() == 0 || silence < options.keepalive_time) {
+    if ((h2.open_streams() == 0 && !is_probed) || silence < options.keepalive_time) {
       arm_keepalive();
       return;
     }
@@ -188,6 +188,14 @@ dial::Stream::Step Connection::awaited() const {
   const dial::Stream::Step step = state_->stream->awaited();
   if (!step.name.empty()) return step;
   return {"HTTP/2 settings (the server may be starting, or not a member yet)"};
+}
+
+bool Connection::probe_if_silent(std::chrono::nanoseconds time) {
+  if (state_->is_probed || steady_clock::now() - state_->last_heard < time) return false;
+  state_->is_probed = true;
+  state_->h2.probe();
+  state_->flush();
+  return true;
 }
 
 void Connection::flush() {

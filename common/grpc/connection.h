@@ -28,7 +28,7 @@ class Connection {
   // Called from the loop, never from within a method of the connection. Any event may destroy the
   // connection; no further event is called then.
   struct Events {
-    Callback<void()> ready;                // calls may be opened
+    Callback<void()> ready;                // calls may be opened; again after probe_if_silent()
     Callback<void(StreamNumber)> touched;  // look at the stream's reader
     Callback<void()> going_away;           // the peer takes no new calls
     Callback<void(const Error&)> closed;   // the last event; open streams are lost
@@ -44,6 +44,9 @@ class Connection {
   [[nodiscard]] dial::Stream::Step awaited() const;
   // Sends the pending output of h2() at the end of this turn of the loop.
   void flush();
+  // Probes a peer that has been silent for this long, unless a probe is pending. Returns true if it
+  // has sent the probe. `ready` follows when the peer responds. Requires: the connection is ready.
+  bool probe_if_silent(std::chrono::nanoseconds time);
 
  private:
   struct State;

@@ -349,6 +349,10 @@ void H2Client::ping() {
   ENSURE(nghttp2_submit_ping(state_->session, NGHTTP2_FLAG_NONE, nullptr) == 0);
 }
 
+void H2Client::probe() {
+  ENSURE(nghttp2_submit_settings(state_->session, NGHTTP2_FLAG_NONE, nullptr, 0) == 0);
+}
+
 std::uint64_t H2Client::pings_acknowledged() const {
   return state_->pings_acknowledged;
 }

@@ -75,6 +75,9 @@ class H2Client {
   // ---- Liveness
 
   void ping();
+  // Makes the peer respond, with an empty SETTINGS frame (RFC 9113 §6.5.3). gRPC servers close a
+  // connection that is pinged while it has no calls.
+  void probe();
   [[nodiscard]] std::uint64_t pings_acknowledged() const;
 
  private:

@@ -27,6 +27,7 @@ class Link {
   bool begin(const std::shared_ptr<CallState>& call, const Metadata& fields);
   void forget(StreamNumber stream);  // its call has ended or goes elsewhere
   void flush() { connection_.flush(); }
+  bool probe_if_silent(std::chrono::nanoseconds time) { return connection_.probe_if_silent(time); }
   [[nodiscard]] H2Client& h2() { return connection_.h2(); }
   [[nodiscard]] dial::Stream::Step awaited() const { return connection_.awaited(); }
 

@@ -26,13 +26,12 @@ Outcome<> run_registered(v3::Context& context, Registration& registration, const
                             {.name = name,
                              .variables = context.invocation().variables,
                              .input = ChildInput::inherited,
-                             .other_remedy = ""}};
+                             .other_remedy = "",
+                             .hangup = Hangup::reloads}};
   const ChildEnd end = command.run(words, v3::Terminate::always);
   if (auto released = command.release(end); !released) return released;
   // A service manager takes death by its own signal for a clean stop, but not the status 255.
-  if (command.stop_signal() != 0 && end.error.starts_with("signal: ")) {
-    end_by(command.stop_signal());
-  }
+  if (command.has_obeyed_signal()) end_by(end.signal);
   if (!end.error.empty()) return Failure{end.status, end.error};
   return command.stop_signal() != 0 ? Outcome<>{} : command.check_background_work();
 }

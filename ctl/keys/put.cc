@@ -99,8 +99,10 @@ class Put final : public v3::ClientCommand {
                  "With --keep-alive, the key stays while the command after -- runs, or until a\n"
                  "signal if there is no command. Then put revokes its lease, and exits with the\n"
                  "command's status. The command gets standard input, and runs as under\n"
-                 "`lock --terminate`. If the key disappears, as after an outage, it is put again.\n"
-                 "If another client overwrites it, that client's key stays.\n\n"
+                 "`lock --terminate`, but SIGHUP goes to the command alone, as a request to "
+                 "reload.\n"
+                 "If the key disappears, as after an outage, it is put again. If another client\n"
+                 "overwrites it, that client's key stays.\n\n"
                  "With --keep-alive and --if-absent, the key is held like a lock, and is not put\n"
                  "again. If it may be lost, put ends the command before the lease can expire,\n"
                  "and exits with 76.",

@@ -13,16 +13,6 @@ namespace {
 
 constexpr std::chrono::milliseconds kCheckAgainPause{500};
 
-// For a write that is safe to repeat, so that it outlasts a leader change.
-template <class Request, class Response>
-Result<Response> call_repeatedly(v3::Client& client, rpc::Method<Request, Response> method,
-                                 const Request& request, v3::Deadline deadline) {
-  v3::Retries retries{client};
-  auto response = client.call(method, request, deadline);
-  while (retries.allow(response)) response = client.call(method, request, deadline);
-  return response;
-}
-
 }  // namespace
 
 Registration::Registration(v3::Context& context, v3::Client& client, pb::PutRequest request,
@@ -56,7 +46,7 @@ Outcome<pb::PutResponse> Registration::enter() {
   }
   request_.set_lease(session_->lease());
   if (is_exclusive()) return put_if_absent();
-  auto response = call_repeatedly(client_, rpc::kPut, request_, context_.deadline());
+  auto response = v3::Retries{client_}.call(rpc::kPut, request_, context_.deadline());
   if (!response) return Failure{kExitError, v3::error_text(response.error())};
   return std::move(*response);
 }
@@ -66,7 +56,7 @@ Outcome<pb::PutResponse> Registration::put_if_absent() {
   pb::TxnRequest transaction = condition_.transaction(request_.key());
   *transaction.add_success()->mutable_request_put() = request_;
   transaction.mutable_failure(0)->mutable_request_range()->clear_keys_only();
-  const auto response = call_repeatedly(client_, rpc::kTxn, transaction, context_.deadline());
+  const auto response = v3::Retries{client_}.call(rpc::kTxn, transaction, context_.deadline());
   if (!response) return Failure{kExitError, v3::error_text(response.error())};
   for (const pb::ResponseOp& each : response->responses()) {
     for (const mvccpb::KeyValue& kv : each.response_range().kvs()) {
@@ -131,10 +121,10 @@ void Registration::check_after(std::chrono::nanoseconds time) {
   next_check_.set(time, [this] { is_check_due_ = true; });
 }
 
-Result<pb::RangeResponse> Registration::read_key(v3::Deadline deadline) {
+pb::RangeRequest Registration::read_request() const {
   pb::RangeRequest request;
   request.set_key(request_.key());
-  return client_.call(rpc::kRange, request, deadline);
+  return request;
 }
 
 Status Registration::check() {
@@ -143,7 +133,7 @@ Status Registration::check() {
     if (Status begun = begin_session(); !begun) return begun;
   }
   if (!may_read_.value_or(true)) return keep_unread();
-  const auto found = read_key(context_.deadline());
+  const auto found = client_.call(rpc::kRange, read_request(), context_.deadline());
   if (!found) {
     const bool is_denied = found.error().code == Code::permission_denied;
     if (!is_denied || is_exclusive() || may_read_.has_value()) return found.error();
@@ -224,7 +214,7 @@ void Registration::note_registered() {
 Outcome<Registration::Found> Registration::leave(v3::Deadline deadline) {
   Found found = Found::unknown;
   if (is_exclusive()) {
-    if (const auto read = read_key(deadline)) {
+    if (const auto read = v3::Retries{client_}.call_hedged(rpc::kRange, read_request(), deadline)) {
       found = !read->kvs().empty() && is_ours(read->kvs(0)) ? Found::yes : Found::no;
     }
   }
@@ -235,10 +225,9 @@ Outcome<Registration::Found> Registration::leave(v3::Deadline deadline) {
 void Registration::revoke(v3::Deadline deadline) {
   if (session_ == nullptr || std::exchange(is_revoked_, true)) return;
   watcher_.reset();
-  client_.interrupt_when(nullptr);
   pb::LeaseRevokeRequest request;
   request.set_id(session_->lease());
-  const auto response = call_repeatedly(client_, rpc::kLeaseRevoke, request, deadline);
+  const auto response = v3::Retries{client_}.call_hedged(rpc::kLeaseRevoke, request, deadline);
   if (response || v3::is_lease_gone(response.error())) return;
   warn(fmt::format("cannot revoke the lease of {} ({}); it is left to expire", name_,
                    v3::error_text(response.error())));

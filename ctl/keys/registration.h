@@ -47,7 +47,7 @@ class Registration final : public v3::Claim {
   [[nodiscard]] bool needs_new_lease() const;
   Status begin_session();
   Outcome<pb::PutResponse> put_if_absent();
-  Result<pb::RangeResponse> read_key(v3::Deadline deadline);
+  [[nodiscard]] pb::RangeRequest read_request() const;
   Status check();
   Status put_again(const pb::RangeResponse& found);
   Status keep_unread();

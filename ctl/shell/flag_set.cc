@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "common/text/go_text.h"
+#include "ctl/shell/text/typed_seconds.h"
 #include "ctl/shell/typed_values.h"
 
 namespace quorate::ctl {
@@ -89,6 +90,19 @@ void FlagSet::add(const char* name, std::uint64_t& target, std::string help) {
 
 void FlagSet::add(const char* name, std::chrono::nanoseconds& target, std::string help) {
   command_.add_flag(bound(name, "duration", std::move(help), target, "", parse_go_duration));
+}
+
+void FlagSet::add(const char* name, std::optional<std::chrono::nanoseconds>& target,
+                  std::string help) {
+  const auto set = [&target](std::string_view text) -> Status {
+    target = parse_wait(text);
+    if (!target) return Error{Code::invalid_argument, "needs a time such as 30, 0.5 or 5m"};
+    return {};
+  };
+  command_.add_flag(
+      {.name = name, .type = "seconds", .help = std::move(help), .set = set, .text = [&target] {
+         return target ? go_duration(*target) : "";
+       }});
 }
 
 void FlagSet::add(const char* name, std::vector<std::string>& target, std::string help) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <optional>
 
 #include "common/cli/command.h"
 #include "common/cli/similar_flags.h"
@@ -25,6 +26,8 @@ class FlagSet {
   void add(const char* name, std::int64_t& target, std::string help);
   void add(const char* name, std::uint64_t& target, std::string help);
   void add(const char* name, std::chrono::nanoseconds& target, std::string help);
+  // A time to wait, where a plain number means seconds. The target is empty without the flag.
+  void add(const char* name, std::optional<std::chrono::nanoseconds>& target, std::string help);
   void add(const char* name, std::vector<std::string>& target, std::string help);
 
   Result<cli::ParsedWords> parse(const cli::Words& words) { return command_.parse(words); }

@@ -9,6 +9,7 @@
 #include "ctl/contexts/selection.h"
 #include "ctl/shell/discovery.h"
 #include "ctl/shell/environment.h"
+#include "ctl/shell/password_rereader.h"
 #include "ctl/shell/paths.h"
 #include "ctl/shell/secrets.h"
 #include "ctl/shell/text/shown.h"
@@ -111,7 +112,7 @@ Outcome<client::Credentials> credentials_of(const Request& request, const Source
   if (const std::string file = sources.text("password-file"); !file.empty()) {
     const auto password = read_password_file(file);
     if (!password) return password.error();
-    return client::Credentials{login, *password};
+    return client::Credentials{login, *password, password_rereader(file, *password)};
   }
   std::ostream& prompts = is_saved ? request.err() : request.out();
   return client::Credentials{

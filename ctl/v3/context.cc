@@ -17,6 +17,7 @@
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/io/terminal.h"
 #include "ctl/shell/newcomer.h"
+#include "ctl/shell/password_rereader.h"
 #include "ctl/shell/secrets.h"
 #include "ctl/shell/text/shown.h"
 #include "ctl/v3/client/cause.h"
@@ -233,10 +234,10 @@ Outcome<Credentials> Context::credentials() {
   if (!flags_.password.empty() || flags_.user.find(':') != std::string::npos) {
     if (command_.root().find_flag("--password-file")->was_given) return two_passwords();
   } else if (!flags_.password_file.empty()) {
-    const auto password =
-        read_password_file(meant_path(flags_.password_file, invocation_.variable("HOME")));
+    const std::string path = meant_path(flags_.password_file, invocation_.variable("HOME"));
+    const auto password = read_password_file(path);
     if (!password) return password.error();
-    return Credentials{flags_.user, *password};
+    return Credentials{flags_.user, *password, password_rereader(path, *password)};
   }
   auto who = split_user(flags_.user, flags_.password, "Password: ", invocation_, prompts_);
   return who.password.empty() ? Credentials{} : who;

@@ -38,6 +38,9 @@ class Context {
   void prompt_on_standard_error() { prompts_ = &invocation_.err; }
   // For a run that reads only a backup: client_config() then has no endpoint and no credentials.
   void stay_offline() { is_offline_ = true; }
+  // Lets the login of connect() wait for an unavailable cluster. Requires: client_config()
+  // succeeded.
+  void await_login_until(EventLoop::Instant until) { config_->login_deadline = until; }
   // Decides how to reach the cluster and how to print: applies the saved context and the
   // environment, looks up members in DNS, and prompts for a missing password. Later calls return
   // the same result.

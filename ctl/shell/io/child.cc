@@ -1,5 +1,6 @@
 #include "ctl/shell/io/child.h"
 
+#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdint>
@@ -9,11 +10,13 @@
 #include <fstream>
 #include <spawn.h>
 #include <sstream>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <fmt/format.h>
 
+#include "common/fs/descriptor.h"
 #include "common/text/go_text.h"
 #include "common/text/text_encoding.h"
 #include "ctl/shell/io/interruption.h"
@@ -106,20 +109,26 @@ int foreseen_start_error(const std::string& program, const std::string& search_p
 
 ChildEnd end_of(int wait_status) {
   if (WIFSIGNALED(wait_status)) {
-    return {kStatusOfSignal, "signal: " + signal_text(WTERMSIG(wait_status)) +
-                                 (WCOREDUMP(wait_status) ? " (core dumped)" : "")};
+    return {kStatusOfSignal,
+            "signal: " + signal_text(WTERMSIG(wait_status)) +
+                (WCOREDUMP(wait_status) ? " (core dumped)" : ""),
+            WTERMSIG(wait_status)};
   }
   const int exit_status = WEXITSTATUS(wait_status);
   return {exit_status, exit_status == 0 ? "" : fmt::format("exit status {}", exit_status)};
 }
 
 int start_program(std::vector<std::string> words, std::vector<std::string> variables,
-                  ChildInput input, NewSession new_session, const ::sigset_t* mask, int& process) {
+                  ChildInput input, NewSession new_session, const ::sigset_t* mask, int& process,
+                  std::optional<ChildStreams> streams) {
   const auto argv = pointers(words);
   const auto envp = pointers(variables);
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
-  if (input == ChildInput::empty) {
+  if (streams) {
+    posix_spawn_file_actions_adddup2(&actions, streams->input, STDIN_FILENO);
+    posix_spawn_file_actions_adddup2(&actions, streams->output, STDOUT_FILENO);
+  } else if (input == ChildInput::empty) {
     posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
   }
   posix_spawnattr_t attributes;
@@ -135,6 +144,43 @@ int start_program(std::vector<std::string> words, std::vector<std::string> varia
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&actions);
   return error;
+}
+
+// The input is a file in memory, so the program may read any part of it, at any time.
+Result<std::string> run_filter(const std::vector<std::string>& words,
+                               const std::vector<std::string>& variables, std::string_view input,
+                               std::size_t bytes_max) {
+  const auto failed = [](std::string text) { return Error{Code::aborted, std::move(text)}; };
+  const Descriptor file{::memfd_create("value", MFD_CLOEXEC)};
+  std::array<int, 2> ends{};
+  if (!file.is_open() || !write_all_at(file.get(), 0, input) ||
+      ::pipe2(ends.data(), O_CLOEXEC) != 0) {
+    return failed(go_errno(errno));
+  }
+  Descriptor reader{ends[0]};
+  Descriptor writer{ends[1]};
+  int process = 0;
+  const int error = start_program(words, variables, ChildInput::inherited, NewSession::no, nullptr,
+                                  process, ChildStreams{file.get(), writer.get()});
+  if (error != 0) return failed(not_started(words[0], error).error);
+  writer.close();
+  std::string output;
+  std::string problem;
+  std::array<char, 16384> chunk{};
+  for (::ssize_t size = 1; size != 0 && problem.empty();) {
+    size = ::read(reader.get(), chunk.data(), chunk.size());
+    if (size > 0) output.append(chunk.data(), static_cast<std::size_t>(size));
+    if (size < 0 && errno != EINTR) problem = go_errno(errno);
+    if (output.size() > bytes_max) problem = fmt::format("it prints more than {} bytes", bytes_max);
+  }
+  reader.close();
+  int status = 0;
+  while (::waitpid(process, &status, 0) < 0) {
+    if (errno != EINTR) return failed(go_errno(errno));
+  }
+  if (problem.empty()) problem = end_of(status).error;
+  if (!problem.empty()) return failed(problem);
+  return output;
 }
 
 int inheritable_copy(int descriptor) {
@@ -159,6 +205,10 @@ Child::Child(EventLoop& loop, const std::vector<std::string>& words,
     : death_{loop, {SIGCHLD}, [this](int) { look(); }} {
   const int error = start_program(words, variables, input, NewSession::no, nullptr, process_);
   if (error != 0) end_ = not_started(words[0], error);
+}
+
+void Child::send_signal(int signal) const {
+  if (!end_) ::kill(process_, signal);
 }
 
 void Child::look() {

@@ -4,8 +4,10 @@
 #include <csignal>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "common/result.h"
 #include "common/sys/event_loop.h"
 
 namespace quorate::ctl {
@@ -20,6 +22,7 @@ inline constexpr std::chrono::seconds kLeftoverTime{1};
 struct ChildEnd {
   int status = 0;  // the program's exit status; 255 after a signal, 1 if it did not start
   std::string error;
+  int signal = 0;  // that has ended the program
 };
 
 [[nodiscard]] ChildEnd end_of(int wait_status);
@@ -29,12 +32,23 @@ struct ChildEnd {
 
 // Starts words[0], looked up in PATH, with our outputs. `variables` are its environment. Sets
 // `process`, or returns an errno. A new session has no controlling terminal. The program blocks the
-// signals of `mask`, or those that we block if `mask` is null.
+// signals of `mask`, or those that we block if `mask` is null. `streams` may replace its standard
+// input and output.
+struct ChildStreams {
+  int input;
+  int output;
+};
 enum class ChildInput : bool { empty, inherited };
 enum class NewSession : bool { no, yes };
 [[nodiscard]] int start_program(std::vector<std::string> words, std::vector<std::string> variables,
                                 ChildInput input, NewSession new_session, const ::sigset_t* mask,
-                                int& process);
+                                int& process, std::optional<ChildStreams> streams = {});
+
+// Runs a program with `input` on its standard input, and returns its standard output. Fails if the
+// program does, or if it prints more than `bytes_max`. It blocks until the program has ended.
+Result<std::string> run_filter(const std::vector<std::string>& words,
+                               const std::vector<std::string>& variables, std::string_view input,
+                               std::size_t bytes_max);
 
 // Returns a copy of the descriptor that programs inherit, or -1.
 [[nodiscard]] int inheritable_copy(int descriptor);
@@ -57,6 +71,7 @@ class Child {
 
   // Set once the program has ended. The program's end wakes the loop.
   [[nodiscard]] const std::optional<ChildEnd>& end() const { return end_; }
+  void send_signal(int signal) const;  // unless the program has ended
 
  private:
   void look();

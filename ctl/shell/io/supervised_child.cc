@@ -7,6 +7,7 @@
 #include <csignal>
 #include <fcntl.h>
 #include <new>
+#include <poll.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -28,6 +29,7 @@ struct Supervision {
   std::atomic<int> start_error{};
   std::atomic<int> wait_status{};
   std::atomic<int> stop_signal{};
+  std::array<std::atomic<bool>, NSIG> passed_on{};  // by signal
   std::atomic<bool> has_left_daemons{};
   std::array<char, 1024> leftovers{};  // ends with a zero; read after the supervisor's exit
 };
@@ -72,12 +74,25 @@ void kill_orphans(const std::vector<Descendant>& spared) {
   }
 }
 
+// A fork has copies of its parent's connections, and would keep them open after the parent has
+// closed them. The descriptors that the program inherits stay.
+void close_parent_descriptors(int kept) {
+  constexpr int kOwnDescriptorsMax = 1024;
+  for (int descriptor = STDERR_FILENO + 1; descriptor < kept + kOwnDescriptorsMax; ++descriptor) {
+    if (descriptor != kept && ::fcntl(descriptor, F_GETFD) == FD_CLOEXEC) ::close(descriptor);
+  }
+}
+
 // Runs in the forked process, with all signals blocked.
 class Supervisor {
  public:
-  Supervisor(Supervision& shared, int parent, NewSession new_session,
+  Supervisor(Supervision& shared, int lifeline, NewSession new_session, Hangup hangup,
              std::chrono::nanoseconds grace)
-      : shared_{shared}, parent_{parent}, new_session_{new_session}, grace_{grace} {}
+      : shared_{shared},
+        lifeline_{lifeline},
+        new_session_{new_session},
+        hangup_{hangup},
+        grace_{grace} {}
 
   // Returns when the program's processes have ended, or those that are left may keep running.
   // `mask` has the signals that the parent blocks.
@@ -91,6 +106,7 @@ class Supervisor {
     }
     ::prctl(PR_SET_NAME, "lock-supervisor");
     ::prctl(PR_SET_CHILD_SUBREAPER, 1);  // orphans stay our descendants
+    close_parent_descriptors(lifeline_);
     shared_.start_error = start(words, variables, input, mask);
     if (shared_.start_error != 0) return;
     if (new_session_ == NewSession::no) ::setsid();
@@ -98,6 +114,14 @@ class Supervisor {
   }
 
  private:
+  // Under `unshare --pid`, the parent is in another PID namespace, and has no ID in ours. So it
+  // holds the reading end of a pipe, the lifeline, and gets SIGCHLD for each byte in that pipe.
+  [[nodiscard]] bool has_parent() const {
+    ::pollfd end{lifeline_, 0, 0};
+    return ::poll(&end, 1, 0) <= 0;
+  }
+  void wake_parent() const { (void)write_all(lifeline_, "!"); }
+
   // SIGKILL to a shared process group ends the program and our parent together, in any order.
   [[nodiscard]] bool leftovers_may_stay() const {
     if (new_session_ == NewSession::yes) return shared_.has_left_daemons;
@@ -109,6 +133,10 @@ class Supervisor {
   // Signals every process of the program once. A signal to its group also reaches a process that is
   // just being forked. But the ID of an empty group, or of a reaped process, may have been reused.
   void signal_program(int signal) const {
+    if (::getpid() == 1) {  // under `unshare --pid`, all others in the namespace are the program's
+      ::kill(-1, signal);
+      return;
+    }
     const auto processes = descendants();
     const bool has_own_group = new_session_ == NewSession::yes;
     const auto is_target = [&](const Descendant& each) {
@@ -132,7 +160,7 @@ class Supervisor {
     inherited_ = inheritable_copy(ends[0]);
     const int error = start_program(words, variables, input, new_session_, &mask, leader_);
     if (error != 0) return error;
-    shared_.leader = leader_;
+    if (::getppid() != 0) shared_.leader = leader_;  // the parent must share our PID namespace
     ::fcntl(inherited_, F_SETOWN, signal_target(leader_, new_session_));
     ::fcntl(inherited_, F_SETSIG, SIGKILL);
     ::fcntl(inherited_, F_SETFL, O_ASYNC);
@@ -150,8 +178,8 @@ class Supervisor {
       has_exited_ = true;
       if (new_session_ == NewSession::yes) {
         limit_ = std::min(limit_, BootClock::now() + kLeftoverTime + grace_);
-      } else if (::getppid() == parent_) {
-        ::kill(parent_, SIGCHLD);
+      } else {
+        wake_parent();
       }
     }
   }
@@ -174,7 +202,7 @@ class Supervisor {
   std::chrono::nanoseconds enforce_deadline() {
     using Termination = SupervisedChild::Termination;
     const BootTime now = BootClock::now();
-    if (::getppid() != parent_) limit_ = std::min(limit_, now + grace_);
+    if (!has_parent()) limit_ = std::min(limit_, now + grace_);
     const BootTime deadline = std::min(limit_, BootTime{BootTime::duration{shared_.deadline}});
     if (shared_.termination == Termination::none) {
       if (now < deadline - grace_) return deadline - grace_ - now;
@@ -184,7 +212,7 @@ class Supervisor {
       if (has_exited_)
         name_processes().copy(shared_.leftovers.data(), shared_.leftovers.size() - 1);
       if (now < deadline) signal_program(SIGTERM);
-      if (::getppid() == parent_) ::kill(parent_, SIGCHLD);
+      wake_parent();
     }
     limit_ = deadline;
     if (now < deadline) return deadline - now;
@@ -200,7 +228,9 @@ class Supervisor {
     const ::timespec timeout{0, std::min<std::chrono::nanoseconds>(time, kSupervisorTick).count()};
     const int signal = ::sigtimedwait(&signals, nullptr, &timeout);
     if (signal <= 0 || signal == SIGCHLD || signal == SIGPIPE) return;
-    if (signal != SIGUSR1 && signal != SIGUSR2) {
+    const bool is_user_defined = signal == SIGUSR1 || signal == SIGUSR2;
+    if (!is_user_defined) shared_.passed_on[static_cast<std::size_t>(signal)] = true;
+    if (!is_user_defined && (signal != SIGHUP || hangup_ == Hangup::stops)) {
       shared_.stop_signal = signal;
       ::kill(-leader_, signal);
     } else if (!has_exited_) {
@@ -209,8 +239,9 @@ class Supervisor {
   }
 
   Supervision& shared_;
-  const int parent_;
+  const int lifeline_;
   const NewSession new_session_;
+  const Hangup hangup_;
   const std::chrono::nanoseconds grace_;
   const std::vector<int> passed_on_ = passed_on_signals(new_session_);
   int inherited_ = -1;
@@ -229,7 +260,7 @@ Supervision* map_supervision() {
 
 SupervisedChild::SupervisedChild(EventLoop& loop, const std::vector<std::string>& words,
                                  const std::vector<std::string>& variables, ChildInput input,
-                                 NewSession new_session, BootTime deadline,
+                                 NewSession new_session, Hangup hangup, BootTime deadline,
                                  std::chrono::nanoseconds grace)
     : program_{words[0]},
       new_session_{new_session},
@@ -237,20 +268,26 @@ SupervisedChild::SupervisedChild(EventLoop& loop, const std::vector<std::string>
       death_{loop, {SIGCHLD}, [this](int) { look(); }},
       signals_{loop, passed_on_signals(new_session),
                [this](int signal) { signal_supervisor(signal); }} {
-  if (shared_ == nullptr) {
-    end_ = not_started(program_, ENOMEM);
+  std::array<int, 2> ends{};
+  if (shared_ == nullptr || ::pipe2(ends.data(), O_CLOEXEC) != 0) {
+    end_ = not_started(program_, shared_ == nullptr ? ENOMEM : errno);
     return;
   }
+  lifeline_ = Descriptor{ends[0]};
+  const Descriptor other_end{ends[1]};
+  ::fcntl(lifeline_.get(), F_SETOWN, ::getpid());
+  ::fcntl(lifeline_.get(), F_SETSIG, SIGCHLD);
+  ::fcntl(lifeline_.get(), F_SETFL, O_ASYNC);
   shared_->deadline = deadline.time_since_epoch().count();
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);  // for kill_orphans()
-  const int parent = ::getpid();
   ::sigset_t all;
   ::sigset_t before;
   ::sigfillset(&all);
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
   supervisor_ = ::fork();
   if (supervisor_ == 0) {
-    Supervisor{*shared_, parent, new_session, grace}.run(words, variables, input, before);
+    Supervisor{*shared_, other_end.get(), new_session, hangup, grace}.run(words, variables, input,
+                                                                          before);
     ::_exit(0);
   }
   if (supervisor_ < 0) end_ = not_started(program_, errno);
@@ -277,6 +314,10 @@ std::string SupervisedChild::leftovers() const {
 
 int SupervisedChild::stop_signal() const {
   return shared_ == nullptr ? 0 : shared_->stop_signal.load();
+}
+
+bool SupervisedChild::has_passed_on(int signal) const {
+  return shared_ != nullptr && shared_->passed_on[static_cast<std::size_t>(signal)];
 }
 
 bool SupervisedChild::has_left_daemons() const {

@@ -7,6 +7,7 @@
 // and `su` a further session.
 #pragma once
 
+#include "common/fs/descriptor.h"
 #include "ctl/shell/io/boot_clock.h"
 #include "ctl/shell/io/child.h"
 #include "ctl/shell/io/descendants.h"
@@ -14,6 +15,9 @@
 namespace quorate::ctl {
 
 struct Supervision;
+
+// What SIGHUP means to the program. A reload goes to the program alone, and not to its workers.
+enum class Hangup : bool { stops, reloads };
 
 // Thread: the loop's thread.
 class SupervisedChild {
@@ -26,7 +30,8 @@ class SupervisedChild {
   // and nothing is done to its processes before the deadline.
   SupervisedChild(EventLoop& loop, const std::vector<std::string>& words,
                   const std::vector<std::string>& variables, ChildInput input,
-                  NewSession new_session, BootTime deadline, std::chrono::nanoseconds grace);
+                  NewSession new_session, Hangup hangup, BootTime deadline,
+                  std::chrono::nanoseconds grace);
   ~SupervisedChild();
   SupervisedChild(const SupervisedChild&) = delete;
   SupervisedChild& operator=(const SupervisedChild&) = delete;
@@ -45,6 +50,8 @@ class SupervisedChild {
   [[nodiscard]] std::string leftovers() const;
   // The last signal that was passed on and asks the program to stop; 0 = none.
   [[nodiscard]] int stop_signal() const;
+  // True if this signal was passed on, as a request to stop or to reload.
+  [[nodiscard]] bool has_passed_on(int signal) const;
   // True if the program has exited by itself, and left only daemons. These keep running.
   [[nodiscard]] bool has_left_daemons() const;
   // Set once the program has ended, and so have the processes that were to be terminated.
@@ -60,6 +67,7 @@ class SupervisedChild {
   const std::vector<Descendant> inherited_children_ = descendants();
   Supervision* shared_;  // memory that the supervisor shares; null if there is none
   int supervisor_ = -1;
+  Descriptor lifeline_;  // see Supervisor::has_parent()
   std::optional<ChildEnd> end_;
   SignalWatch death_;
   SignalWatch signals_;

@@ -1,6 +1,8 @@
 #include "ctl/v3/client/client.h"
 
 #include <algorithm>
+#include <array>
+#include <filesystem>
 #include <ostream>
 
 #include <fmt/format.h>
@@ -19,6 +21,7 @@ using std::chrono::nanoseconds;
 constexpr nanoseconds kKeepaliveTimeMin = std::chrono::seconds{10};
 // Well below --command-timeout, so that a call does not time out beside a server that is back.
 constexpr nanoseconds kReconnectBackoffMax = std::chrono::seconds{1};
+constexpr std::chrono::milliseconds kLoginAgainPause{500};
 
 // False for errors that can occur before any attempt to connect, such as an oversized message.
 bool may_be_unreachable(const Error& error) {
@@ -39,6 +42,14 @@ grpc::ChannelOptions channel_options(const ClientConfig& config) {
   if (config.send_bytes_max > 0) options.send_bytes_max = config.send_bytes_max;
   if (config.receive_bytes_max > 0) options.receive_bytes_max = config.receive_bytes_max;
   return options;
+}
+
+bool can_be_read_again(const dial::TlsSettings& tls) {
+  return std::ranges::all_of(
+      std::array{tls.cert_file, tls.key_file, tls.ca_file}, [](const std::string& file) {
+        std::error_code unknown;
+        return file.empty() || std::filesystem::is_regular_file(file, unknown);
+      });
 }
 
 // A hint at the most common cause of a failure to connect.
@@ -70,9 +81,15 @@ std::string_view advice(ConnectFailure failure) {
 }  // namespace
 
 Result<dial::TlsContext> ClientConfig::tls_context() const {
-  if (made_tls->context != nullptr && made_tls->settings == tls) return made_tls->context;
-  auto context = dial::make_tls_context(tls);
-  if (context) *made_tls = {tls, *context};
+  if (made_tls->context != nullptr && made_tls->settings == tls) {
+    return made_tls->renewable ? made_tls->renewable->newest() : made_tls->context;
+  }
+  std::shared_ptr<dial::RenewableTlsContext> renewable;
+  if (can_be_read_again(tls)) {
+    renewable = std::make_shared<dial::RenewableTlsContext>(tls, [](auto&) { return Status{}; });
+  }
+  auto context = renewable ? renewable->newest() : dial::make_tls_context(tls);
+  if (context) *made_tls = {tls, *context, renewable};
   return context;
 }
 
@@ -116,7 +133,10 @@ Outcome<std::unique_ptr<Client>> Client::make(EventLoop& loop, const ClientConfi
   if (uses_tls || config.tls != dial::TlsSettings{}) {
     const auto tls = config.tls_context();
     if (!tls) return bad_args(tls.error().message);
-    if (uses_tls) options.tls = *tls;
+    if (uses_tls) {
+      options.tls = *tls;
+      options.renewable_tls = config.made_tls->renewable;
+    }
   }
   if (config.endpoints.empty()) return no_connection("etcdclient: no available endpoints");
   if (config.receive_bytes_max > 0 && config.send_bytes_max > config.receive_bytes_max) {
@@ -126,12 +146,21 @@ Outcome<std::unique_ptr<Client>> Client::make(EventLoop& loop, const ClientConfi
   }
   std::unique_ptr<Client> client{new Client{loop, config, std::move(options), err}};
   if (!client->core_.has_password()) return client;
-  std::optional<Status> done;
-  const auto login =
-      client->core().start_login(std::chrono::steady_clock::now() + config.dial_timeout,
-                                 [&](Status status) { done = std::move(status); });
-  if (const Status ok = client->await(done); !ok) return no_connection(error_text(ok.error()));
+  if (const Status ok = client->log_in(); !ok) return no_connection(error_text(ok.error()));
   return client;
+}
+
+Status Client::log_in() {
+  for (;;) {
+    std::optional<Status> done;
+    const Deadline usual = std::chrono::steady_clock::now() + config_.dial_timeout;
+    const auto login = core().start_login(std::max(usual, config_.login_deadline),
+                                          [&](Status status) { done = std::move(status); });
+    Status ok = await(done);
+    const auto next = std::chrono::steady_clock::now() + kLoginAgainPause;
+    if (ok || !may_be_unreachable(ok.error()) || next > config_.login_deadline) return ok;
+    (void)loop_.run_until([] { return false; }, next);
+  }
 }
 
 Client::Client(EventLoop& loop, const ClientConfig& config, grpc::ChannelOptions options,

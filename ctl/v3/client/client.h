@@ -30,6 +30,7 @@ struct ClientConfig {
   bool wants_tls = false;  // for endpoints without a scheme
   client::Login login;
   std::chrono::nanoseconds dial_timeout = std::chrono::seconds{2};  // limits the login
+  Deadline login_deadline;  // until then, the first login waits for an unavailable cluster
   std::chrono::nanoseconds keepalive_time{};
   std::chrono::nanoseconds keepalive_timeout{};
   std::size_t send_bytes_max = 0;     // 0 = 2 MiB
@@ -38,6 +39,7 @@ struct ClientConfig {
   struct MadeTls {
     dial::TlsSettings settings;
     dial::TlsContext context;
+    std::shared_ptr<dial::RenewableTlsContext> renewable;  // null if a file is a pipe
   };
   std::shared_ptr<MadeTls> made_tls = std::make_shared<MadeTls>();  // shared by the copies
 
@@ -111,6 +113,7 @@ class Client {
   [[nodiscard]] client::CallOptions patient(Deadline deadline, grpc::Metadata metadata) const;
   template <class T>
   T await(std::optional<T>& result);
+  Status log_in();
   void complain();
 
   EventLoop& loop_;

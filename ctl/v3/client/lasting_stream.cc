@@ -8,6 +8,7 @@ namespace quorate::ctl::v3 {
 namespace {
 
 constexpr std::chrono::milliseconds kLoginInterval{500};
+constexpr int kAttemptsWithoutLeaderMax = std::chrono::seconds{10} / kLoginInterval;
 
 // True for a transient error: one about this server or connection, not about the request. The next
 // attempt renews an expired login.
@@ -31,7 +32,11 @@ void ReconnectingStream::open() {
   call_ = client_.open(
       method_,
       {.headers = nullptr,
-       .message = [this](const std::string& message) { events_.message(message); },
+       .message =
+           [this](const std::string& message) {
+             attempts_without_leader_ = 0;
+             events_.message(message);
+           },
        .finished = [this](const grpc::Finished& finished) { on_broken(finished.status); }},
       needs_leader_);
   if (is_held_) call_.hold();
@@ -40,7 +45,8 @@ void ReconnectingStream::open() {
 
 void ReconnectingStream::on_broken(const Error& error) {
   const bool is_well = error.code == Code::ok;  // a clean end, for instance at shutdown
-  const bool gives_up = ends_without_leader_ && is(error, client::kNoLeader);
+  const bool gives_up = ends_without_leader_ && is(error, client::kNoLeader) &&
+                        ++attempts_without_leader_ > kAttemptsWithoutLeaderMax;
   const bool may_go_on = may_pass(error) || client_.core().is_auth_retryable(error) ||
                          client_.core().may_ask_voter(error);
   if (gives_up || (!is_well && !may_go_on)) {

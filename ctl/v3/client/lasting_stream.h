@@ -34,7 +34,8 @@ class ReconnectingStream {
   void renew();
   // Ends the pause, if the stream is in one.
   void skip_pause();
-  // Ends the stream if the member has no leader. By default the stream moves to the next member.
+  // Ends the stream if no member has had a leader for longer than an election takes. By default the
+  // stream keeps moving to the next member.
   void end_without_leader() { ends_without_leader_ = true; }
   // No more messages until release().
   void hold();
@@ -51,6 +52,7 @@ class ReconnectingStream {
   Events events_;
   bool is_held_ = false;
   bool ends_without_leader_ = false;
+  int attempts_without_leader_ = 0;  // since the last message
   Timer retry_;
   grpc::Call call_;
   std::unique_ptr<client::Pending> login_;

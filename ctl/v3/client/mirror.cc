@@ -18,6 +18,7 @@ constexpr std::int64_t kPageKeys = 1000;       // copied with one read
 constexpr std::int64_t kProbeTtlSeconds = 60;  // of a lease that is revoked at once
 // Servers allow 1.5 MiB in a request unless they are told otherwise.
 constexpr std::size_t kCopyBytesMax = std::size_t{1} << 20;
+constexpr std::chrono::milliseconds kWriteAgainPause{500};
 
 // Sets the range of a read or a watch to the keys that are mirrored.
 template <class Request>
@@ -123,7 +124,8 @@ Status Mirror::copy_page(const pb::RangeResponse& page) {
     if (!name) continue;
     const std::size_t size = name->size() + kv.value().size();
     if (std::cmp_equal(puts.success_size(), plan_.txn_ops_max) || bytes + size > kCopyBytesMax) {
-      if (Status done = write_copies(std::exchange(puts, {})); !done) return done;
+      if (Status done = write_patiently(&Mirror::write_copies, std::exchange(puts, {})); !done)
+        return done;
       bytes = 0;
     }
     pb::PutRequest& put = *puts.add_success()->mutable_request_put();
@@ -131,7 +133,23 @@ Status Mirror::copy_page(const pb::RangeResponse& page) {
     put.set_value(kv.value());
     bytes += size;
   }
-  return write_copies(std::move(puts));
+  return write_patiently(&Mirror::write_copies, puts);
+}
+
+// Outlasts a restart or a leader change of the destination. A repetition is harmless, because no
+// later change is sent before it has succeeded.
+Status Mirror::write_patiently(Status (Mirror::*write)(pb::TxnRequest),
+                               const pb::TxnRequest& request) {
+  for (bool is_first = true;; is_first = false) {
+    Status done = (this->*write)(request);
+    const Error error = done.error();
+    if (done || error.code != Code::unavailable || is(error, client::kNotForLearner)) return done;
+    if (is_first)
+      events_.warning("cannot write to the destination (" + error.message + "); trying again");
+    const auto until = std::chrono::steady_clock::now() + kWriteAgainPause;
+    if (destination_.loop().run_until([&] { return destination_.is_interrupted(); }, until))
+      return done;
+  }
 }
 
 Status Mirror::write_copies(pb::TxnRequest puts) {
@@ -209,7 +227,11 @@ Status Mirror::apply(const pb::WatchResponse& response) {
 
 Status Mirror::commit(pb::TxnRequest& request) {
   if (request.success().empty()) return {};
-  const auto parts = separate_objects(destination_, std::exchange(request, {}));
+  return write_patiently(&Mirror::write_changes, std::exchange(request, {}));
+}
+
+Status Mirror::write_changes(pb::TxnRequest changes) {
+  const auto parts = separate_objects(destination_, std::move(changes));
   if (!parts) return parts.error();
   const auto results = send_each(destination_, *parts, std::nullopt);
   Status done;
@@ -229,7 +251,7 @@ std::optional<std::string> Mirror::mirrored_name(const std::string& key) {
       name.empty() ? "nothing is left of its name without the prefix"
                    : "it would overwrite " + go_quoted(name) + ", which is mirrored itself";
   if (left_out_.insert(key).second) {
-    events_.left_out(fmt::format("skipped {}: {}", go_quoted(key), reason));
+    events_.warning(fmt::format("skipped {}: {}", go_quoted(key), reason));
   }
   return std::nullopt;
 }

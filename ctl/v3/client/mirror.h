@@ -21,8 +21,8 @@ struct MirrorPlan {
 class Mirror {
  public:
   struct Events {
-    Callback<void()> counted;                     // one more key or change is mirrored
-    Callback<void(const std::string&)> left_out;  // why a key cannot be mirrored; once per key
+    Callback<void()> counted;                    // one more key or change is mirrored
+    Callback<void(const std::string&)> warning;  // of a skipped key, or of a repeated write
   };
   // Both clients outlive the mirror.
   Mirror(Client& source, Client& destination, MirrorPlan plan, Events events);
@@ -46,6 +46,8 @@ class Mirror {
   Status follow();
   Status apply(const pb::WatchResponse& response);
   Status commit(pb::TxnRequest& request);
+  Status write_changes(pb::TxnRequest changes);
+  Status write_patiently(Status (Mirror::*write)(pb::TxnRequest), const pb::TxnRequest& request);
   std::optional<std::string> mirrored_name(const std::string& key);
   void count();
 

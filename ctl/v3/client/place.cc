@@ -60,9 +60,7 @@ Outcome<> Place::enter(const std::string& value, Deadline deadline) {
   request.add_failure()->mutable_request_range()->set_key(key_);
   *request.add_success()->mutable_request_range() = one_below(prefix_, Created::first);
   *request.add_failure()->mutable_request_range() = one_below(prefix_, Created::first);
-  Retries retries{client_};
-  auto response = client_.call(rpc::kTxn, request, deadline);
-  while (retries.allow(response)) response = client_.call(rpc::kTxn, request, deadline);
+  const auto response = Retries{client_}.call(rpc::kTxn, request, deadline);
   if (!response) return failure(response.error());
   revision_ = created_ = response->header().revision();
   if (!response->succeeded()) {
@@ -151,12 +149,10 @@ Outcome<Place::Found> Place::leave(Deadline deadline) {
   pb::DeleteRangeRequest request;
   request.set_key(key_);
   Retries retries{client_};
-  auto done = client_.call(rpc::kDeleteRange, request, deadline);
-  const bool has_first_response = done.has_value();
-  while (retries.allow(done)) done = client_.call(rpc::kDeleteRange, request, deadline);
+  const auto done = retries.call_hedged(rpc::kDeleteRange, request, deadline);
   if (!done) return Failure{kExitError, error_text(done.error())};
   if (done->deleted() > 0) return Found::yes;
-  return has_first_response ? Found::no : Found::unknown;
+  return retries.has_repeated() ? Found::unknown : Found::no;
 }
 
 // Fails if the key is gone.

@@ -18,9 +18,8 @@ Result<std::unique_ptr<Session>> Session::begin(Client& client, std::int64_t ttl
   pb::LeaseGrantRequest request;
   request.set_ttl(ttl_seconds > 0 ? ttl_seconds : kTtlSecondsDefault);
   const BootTime sent = BootClock::now();
-  Retries retries{client};  // a lease of a failed attempt has no key, and expires
-  auto granted = client.call(rpc::kLeaseGrant, request, deadline);
-  while (retries.allow(granted)) granted = client.call(rpc::kLeaseGrant, request, deadline);
+  // A lease of a failed attempt has no key, and expires.
+  const auto granted = Retries{client}.call(rpc::kLeaseGrant, request, deadline);
   if (!granted) return granted.error();
   return std::unique_ptr<Session>{new Session{client, *granted, sent, renewals}};
 }
@@ -58,7 +57,16 @@ void Session::run_until(const std::function<bool()>& done) const {
 bool Retries::pause_after(const Error& error) {
   const auto now = std::chrono::steady_clock::now();
   if (error.code != Code::unavailable || now - began_ >= kRetriesTime) return false;
+  has_repeated_ = true;
   return !client_.loop().run_until([&] { return client_.is_interrupted(); }, now + kRetriesPause);
+}
+
+void Retries::hedge_after(std::chrono::nanoseconds pause, const std::function<void()>& send) {
+  hedge_.set(pause, [this, pause, send] {
+    has_repeated_ = true;
+    send();
+    hedge_after(2 * pause, send);
+  });
 }
 
 }  // namespace quorate::ctl::v3

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <vector>
 
 #include "ctl/v3/client/keep_alive.h"
 
@@ -48,17 +49,49 @@ class Retries {
  public:
   explicit Retries(Client& client) : client_{client} {}
 
-  // True, after a pause, if the call has failed and should be repeated.
-  template <class Response>
-  [[nodiscard]] bool allow(const Result<Response>& result) {
-    return !result && pause_after(result.error());
+  // Makes the call, and repeats it for a few seconds while the cluster is unavailable.
+  template <class Request, class Response>
+  Result<Response> call(rpc::Method<Request, Response> method, const Request& request,
+                        Deadline deadline) {
+    auto response = client_.call(method, request, deadline);
+    while (!response && pause_after(response.error())) {
+      response = client_.call(method, request, deadline);
+    }
+    return response;
   }
 
+  // Like call(), but also sends the request again while a response is late: its member, or that
+  // member's leader, may have frozen. The first response counts. The request must do no harm if it
+  // is applied later. Ensures: nothing interrupts the client.
+  template <class Request, class Response>
+  Result<Response> call_hedged(rpc::Method<Request, Response> method, const Request& request,
+                               Deadline deadline) {
+    std::optional<Result<Response>> first;
+    const auto take = [&](Result<Response> response) {
+      if (!first && response.error().code != Code::unavailable) first = std::move(response);
+    };
+    std::vector<std::unique_ptr<client::Pending>> hedges;
+    hedge_after(kFirstHedgePause, [&] {
+      hedges.push_back(client_.core().start(method, request, {.deadline = deadline}, take));
+    });
+    client_.interrupt_when([&] { return first.has_value(); });
+    auto response = call(method, request, deadline);
+    client_.interrupt_when(nullptr);
+    hedge_.cancel();
+    return first ? std::move(*first) : std::move(response);
+  }
+  [[nodiscard]] bool has_repeated() const { return has_repeated_; }
+
  private:
+  static constexpr std::chrono::seconds kFirstHedgePause{1};
+
   bool pause_after(const Error& error);
+  void hedge_after(std::chrono::nanoseconds pause, const std::function<void()>& send);
 
   Client& client_;
   const EventLoop::Instant began_ = std::chrono::steady_clock::now();
+  Timer hedge_{client_.loop()};
+  bool has_repeated_ = false;
 };
 
 }  // namespace quorate::ctl::v3

@@ -12,6 +12,8 @@ namespace {
 
 // When this many responses wait to be visited, the stream is paused.
 constexpr std::size_t kWaitingMax = 64;
+// About 30 seconds of attempts. A server pauses a running watch as long for a lost permission.
+constexpr int kRefusalsMax = 60;
 
 Error reason_of(const pb::WatchResponse& response) {
   if (response.compact_revision() != 0) {
@@ -40,6 +42,8 @@ void Watcher::create() {
   is_created_ = false;
   pb::WatchRequest request;
   *request.mutable_create_request() = request_;
+  // Otherwise a quiet watch would resume at a revision that has long been compacted.
+  request.mutable_create_request()->set_progress_notify(true);
   stream_.send(request);
 }
 
@@ -62,12 +66,15 @@ void Watcher::on_message(const std::string& bytes) {
     return;
   }
   if (response->canceled()) {
+    if (events_.created) return on_ended(reason_of(*response));
     events_.response(*response, reason_of(*response));
     return;
   }
   if (response->created()) {
-    is_created_ = true;
+    is_created_ = was_created_ = true;
+    refusals_ = 0;
     if (wants_progress_) request_progress();
+    if (events_.created) return events_.created(response->header().revision());
     // Fix the start revision, so that no change is lost if the connection breaks before any event.
     if (request_.start_revision() == 0) {
       request_.set_start_revision(response->header().revision() + 1);
@@ -77,8 +84,9 @@ void Watcher::on_message(const std::string& bytes) {
   const std::int64_t seen = response->events().empty()
                                 ? response->header().revision()
                                 : response->events().rbegin()->kv().mod_revision();
-  request_.set_start_revision(std::max(request_.start_revision(), seen + 1));
-  events_.response(*response, {});
+  if (!events_.created) request_.set_start_revision(std::max(request_.start_revision(), seen + 1));
+  const bool is_periodic = response->events().empty() && response->watch_id() != kAllWatchesId;
+  if (!is_periodic || request_.progress_notify()) events_.response(*response, {});
 }
 
 // The server refused to create the watch. `reason` is a whole error, as Go's gRPC prints it:
@@ -88,7 +96,8 @@ void Watcher::on_refused(const std::string& reason) {
   const auto at = reason.find(kBeforeMessage);
   const std::string message =
       at == std::string::npos ? reason : reason.substr(at + kBeforeMessage.size());
-  if (client_.core().is_auth_retryable({Code::unknown, message})) {
+  if (client_.core().is_auth_retryable({Code::unknown, message}) ||
+      (may_start_over() && ++refusals_ < kRefusalsMax)) {
     stream_.renew();
   } else {
     on_ended({Code::permission_denied, reason});
@@ -96,6 +105,7 @@ void Watcher::on_refused(const std::string& reason) {
 }
 
 void Watcher::on_ended(const Error& error) {
+  if (may_start_over() && !client::is_about_login(error.message)) return stream_.renew();
   pb::WatchResponse end;
   end.set_canceled(true);
   events_.response(end, error);

@@ -7,6 +7,8 @@
 
 namespace quorate::ctl::v3 {
 
+inline constexpr std::int64_t kAllWatchesId = -1;  // in the response to a progress request
+
 // After a broken connection, the watch resumes at the first revision that it has not seen.
 // Thread: the client's loop.
 class Watcher {
@@ -16,6 +18,10 @@ class Watcher {
     // Reports changes, a progress notification, or the end of the watch. At the end, canceled() is
     // set and the error gives the reason. The creation of the watch is not reported.
     Callback<void(const pb::WatchResponse&, const Error&)> response;
+    // For a caller that reads the keys itself, and so needs no missed changes. If this is set, each
+    // connection watches from now, and reports the revision at which it begins. Once such a watch
+    // has been created, only a lasting denial ends it.
+    Callback<void(std::int64_t revision)> created{};
   };
 
   // `client` must outlive the watcher. If a member has no leader, the watch moves to the next one.
@@ -23,7 +29,7 @@ class Watcher {
 
   // Requests a progress notification as soon as the server has created the watch.
   void request_progress();
-  // Ends the watch if the member has no leader, as `etcdctl watch` does.
+  // Ends the watch if the cluster has no leader, as `etcdctl watch` does.
   void end_without_leader() { stream_.end_without_leader(); }
   void hold() { stream_.hold(); }  // no more responses until release()
   void release() { stream_.release(); }
@@ -33,11 +39,14 @@ class Watcher {
   void on_message(const std::string& bytes);
   void on_refused(const std::string& reason);
   void on_ended(const Error& error);
+  [[nodiscard]] bool may_start_over() const { return events_.created && was_created_; }
 
   Client& client_;
   pb::WatchCreateRequest request_;
   Events events_;
   bool is_created_ = false;
+  bool was_created_ = false;  // on any connection
+  int refusals_ = 0;          // since the last creation
   bool wants_progress_ = false;
   ReconnectingStream stream_;
 };

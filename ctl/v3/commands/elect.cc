@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <ostream>
 
+#include "common/client/errors.h"
 #include "ctl/shell/io/stop_signals.h"
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client/place.h"
@@ -38,10 +39,14 @@ Outcome<> Observer::follow() {
   for (;;) {
     auto found = client_.call(rpc::kRange, one_below(prefix_, Created::first), std::nullopt);
     if (!found) return lost;
+    const bool is_shown = !found->kvs().empty() && !leader_.kvs().empty() &&
+                          found->kvs(0).SerializeAsString() == leader_.kvs(0).SerializeAsString();
     leader_ = std::move(*found);
-    if (leader_.kvs().empty() && !wait_for_leader()) return lost;
-    if (show_new() == Visit::done) return shown_;
-    if (!follow_leader()) return lost;
+    Status watched = leader_.kvs().empty() ? wait_for_leader() : Status{};
+    if (watched && !is_shown && show_new() == Visit::done) return shown_;
+    if (watched) watched = follow_leader();
+    // A watch cannot resume after a compaction, so the leader is read again.
+    if (!watched && !is(watched.error(), client::kCompacted)) return lost;
     if (!shown_) return shown_;
   }
 }

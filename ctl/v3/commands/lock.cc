@@ -66,7 +66,6 @@ class Lock final : public ClientCommand {
   Outcome<> run(Context& context, const std::vector<std::string>& args) override;
 
  private:
-  Status set_wait(std::string_view text);
   [[nodiscard]] Terminate termination() const;
   Outcome<> run_command(Context& context, Client& client, Place& place,
                         const std::vector<std::string>& args) const;
@@ -105,11 +104,7 @@ Lock::Lock()
        .set =
            [this](std::string_view text) { return in_seconds_.find("ttl")->set(as_seconds(text)); },
        .text = [this] { return std::to_string(ttl_seconds_); }});
-  add_flag({.name = "wait",
-            .type = "seconds",
-            .help = "give up if the lock is not free within this time: 30, 0.5 or 5m",
-            .set = [this](std::string_view text) { return set_wait(text); },
-            .text = [this] { return wait_ ? go_duration(*wait_) : ""; }});
+  flags().add("wait", wait_, "give up if the lock is not free within this time: 30, 0.5 or 5m");
   flags().add("no-wait", does_not_wait_, "give up at once if the lock is not free");
   flags().add("stdin", passes_input_, "pass standard input on to the command");
   flags().add("terminate", terminates_,
@@ -120,15 +115,6 @@ Lock::Lock()
 Terminate Lock::termination() const {
   if (terminates_) return Terminate::always;
   return find_flag("--terminate")->was_given ? Terminate::never : Terminate::on_loss;
-}
-
-Status Lock::set_wait(std::string_view text) {
-  static constexpr std::chrono::nanoseconds kWaitMax = std::chrono::years{100};  // no overflow
-  const bool is_number = text.find_first_not_of("0123456789.") == std::string_view::npos;
-  const auto time = parse_typed_duration(std::string{text} + (is_number ? "s" : ""));
-  if (!time) return Error{Code::invalid_argument, "needs a time such as 30, 0.5 or 5m"};
-  wait_ = std::min(*time, kWaitMax);
-  return {};
 }
 
 // Waits for the lock until `until`, or until `is_stopped`, which interrupts the client afterwards.
@@ -178,7 +164,8 @@ Outcome<> Lock::run(Context& context, const std::vector<std::string>& args) {
   if (!client) {
     Failure failure = client.error();
     // flock takes the time to wait after -w.
-    if (set_wait(context.flags().output.write_out)) failure.after += "For a timeout, use --wait.\n";
+    if (parse_wait(context.flags().output.write_out))
+      failure.after += "For a timeout, use --wait.\n";
     return failure;
   }
   const Deadline until = wait_ ? Deadline{std::chrono::steady_clock::now() + *wait_} : std::nullopt;

@@ -13,7 +13,6 @@
 
 #include "common/fs/descriptor.h"
 #include "ctl/shell/io/interruption.h"
-#include "ctl/shell/io/supervised_child.h"
 #include "ctl/shell/io/terminal.h"
 
 namespace quorate::ctl::v3 {
@@ -111,8 +110,8 @@ ChildEnd LockedCommand::run_supervised(const std::vector<std::string>& words,
   const auto tenth = claim_.ttl() / 10;
   BootTime expiry = claim_.expiry();
   SupervisedChild child{context_.loop(), words,       settings_.variables,
-                        settings_.input, new_session, expiry - tenth,
-                        2 * tenth};
+                        settings_.input, new_session, settings_.hangup,
+                        expiry - tenth,  2 * tenth};
   while (!child.end()) {
     claim_.run_until([&] {
       is_terminated_ = child.termination() == Termination::deadline;
@@ -126,6 +125,7 @@ ChildEnd LockedCommand::run_supervised(const std::vector<std::string>& words,
     if (!child.end() || is_terminated_) report("terminating the command");
   }
   if (child.stop_signal() != 0) stop_signal_ = child.stop_signal();
+  has_obeyed_signal_ = child.has_passed_on(child.end()->signal);
   has_terminated_leftovers_ = child.termination() == Termination::leftovers;
   warn_of_dropped_input();
   if (child.has_left_daemons()) warn_of_leftovers();

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/function_ref.h"
-#include "ctl/shell/io/child.h"
+#include "ctl/shell/io/supervised_child.h"
 #include "ctl/v3/client/claim.h"
 #include "ctl/v3/context.h"
 
@@ -26,7 +26,8 @@ class LockedCommand {
     std::string name;  // of the lock, for messages: lock "deploy"
     std::vector<std::string> variables;
     ChildInput input;
-    std::string other_remedy;  // for an outage, besides a longer TTL; begins with a blank
+    std::string other_remedy;       // for an outage, besides a longer TTL; begins with a blank
+    Hangup hangup = Hangup::stops;  // with Terminate::always
   };
   LockedCommand(Context& context, Claim& claim, Settings settings);
 
@@ -34,6 +35,8 @@ class LockedCommand {
   // Releases the lock. Fails with kExitLockLost unless it was held all the time.
   Outcome<> release(const ChildEnd& end);
   [[nodiscard]] int stop_signal() const { return stop_signal_; }
+  // True if the command has died of a signal that we had passed on.
+  [[nodiscard]] bool has_obeyed_signal() const { return has_obeyed_signal_; }
   // Fails if the command has left processes that had to be terminated.
   [[nodiscard]] Outcome<> check_background_work() const;
   // Calls release(), and returns the result of `lock`. If the command has exited with 0 after
@@ -63,6 +66,7 @@ class LockedCommand {
   bool has_warned_of_input_ = false;
   bool is_terminated_ = false;
   bool has_terminated_leftovers_ = false;
+  bool has_obeyed_signal_ = false;
   int stop_signal_ = 0;  // that was passed on to the command
 };
 

@@ -160,7 +160,7 @@ Failure MakeMirror::mirror(Context& context, Client& source, Client& destination
                 destination,
                 plan(),
                 {.counted = [&] { report.count(*running); },
-                 .left_out = [&](const std::string& line) { report.say(line); }}};
+                 .warning = [&](const std::string& line) { report.say(line); }}};
   running = &mirror;
   const auto is_endless = mirror.is_endless();
   if (!is_endless) return {kExitError, error_text(is_endless.error())};

@@ -29,7 +29,6 @@ namespace {
 constexpr std::size_t kResponsesWaitingMax = 64;
 // With --resume, a quiet watch moves its position this often, to stay ahead of compactions.
 constexpr std::chrono::seconds kProgressInterval{5};
-constexpr std::int64_t kAllWatchesId = -1;  // in the response to a progress request
 // execve(2), MAX_ARG_STRLEN: the limit of "NAME=value" with its final zero byte.
 constexpr std::size_t kVariableBytesMax = std::size_t{128} << 10;
 

@@ -4,8 +4,10 @@ import contextlib
 import fcntl
 import os
 import subprocess
+import threading
 
 from support.cases.cluster_case import ENVIRONMENT, ClusterCase
+from support.relay import Relay
 from support.waiting import WAIT_SECONDS, wait_for
 
 BUSY, LOST = 75, 76
@@ -18,6 +20,23 @@ eval "$2"
 head -n 1 <&8 >/dev/null && : >"$1.finished"
 """
 IGNORES_SIGTERM = "trap '' TERM"
+
+
+class ResponseLosingRelay(Relay):
+    """Breaks the connection in place of the first bytes that the member sends after a write."""
+
+    def __init__(self, member):
+        self.member, self.has_lost = member, threading.Event()
+        self.before = member.status()["header"]["revision"]
+        super().__init__(member.port)
+
+    def chunks_of(self, source):
+        for chunk in super().chunks_of(source):
+            if not self.is_client(source) and not self.has_lost.is_set():
+                if self.member.another_connection().status()["header"]["revision"] != self.before:
+                    self.has_lost.set()
+                    raise ConnectionAbortedError
+            yield chunk
 
 
 class Background:

@@ -174,6 +174,25 @@ class OfQuorate(OfBothServers, RegistrationCase):
         wait_for("the command is gone", lambda: not self.is_any_job_running())
         self.await_value("")
 
+    def test_sighup_is_a_reload_of_the_command_alone(self):
+        self.start()
+        # The worker would die of SIGHUP. The command kills itself once the file `crash` exists.
+        reloads = ("sleep 600 & worker=$!; trap 'sleep 0.2; echo reloaded $(cut -d\" \" -f3 "
+                   "/proc/$worker/stat)' HUP\n"
+                   ': >"$1.started"; until [ -e crash ]; do sleep 0.1; done; kill -9 $worker $$')
+        service = self.service("reloading", LONG, prelude=reloads)
+        service.process.send_signal(signal.SIGHUP)
+        service.await_text("reloaded S")
+        with open(self.path("crash"), "wb"):
+            service.expect(255, "signal: killed")
+        for name, prelude, number, status in (
+                ("plain", "", signal.SIGHUP, -signal.SIGHUP),
+                ("crashing", "trap 'kill -9 $$' TERM", signal.SIGTERM, 255)):
+            service = self.service(name, LONG, prelude=f"{prelude}\n{SERVES}")
+            service.process.send_signal(number)
+            service.expect(status)
+        self.check_nothing_is_left()
+
     def test_after_an_outage(self):
         self.start()
         network = Network([self.server])

@@ -29,7 +29,7 @@ void add_exit_statuses(ManPage& page, bool is_client) {
   page.item("4", "", "A flag has an unsupported value.");
   if (is_client) {
     page.item("5", "", "The server ended a stream, or `snapshot save` failed.");
-    page.item("8", "", "--must-exist or --raw found no key.");
+    page.item("8", "", "--must-exist, --raw or `get --wait` found no key.");
     page.item("9", "",
               "A condition, such as --if-absent or --must-succeed, does not hold, or --diff has "
               "found a difference.");

@@ -176,7 +176,8 @@ Outcome<> check_conditions(const Command& command, const std::vector<std::string
 Outcome<> check_late_flags(const Command& command, const cli::ParsedWords& parsed,
                            std::ostream& err) {
   const std::vector<std::string>& args = parsed.positionals;
-  const bool runs_command = command.name() == "lock" || command.name() == "watch";
+  const bool runs_command =
+      command.name() == "lock" || command.name() == "watch" || command.name() == "edit";
   const bool is_key_and_value = command.name() == "put" && args.size() == 2;
   if (!parsed.separator || runs_command || is_key_and_value) return {};
   // The first argument is a key or a name, whatever it looks like.

@@ -1,16 +1,23 @@
+#include <algorithm>
+#include <optional>
 #include <ostream>
 
 #include <fmt/format.h>
 
 #include "common/client/errors.h"
+#include "common/rng.h"
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
 #include "ctl/browse/draft.h"
 #include "ctl/browse/text/edited_value.h"
+#include "ctl/shell/io/child.h"
 #include "ctl/v3/output/decoding.h"
 
 namespace quorate::ctl::browse {
 namespace {
+
+// After a conflict, a writer pauses for a random time of up to so many of its attempts.
+constexpr std::int64_t kBackoffAttemptsMax = 8;
 
 Error not_saved(const Error& cause) {
   return {cause.code, cause.message + ". Nothing was saved"};
@@ -21,13 +28,26 @@ Error edit_conflict(const Run& run, const std::string& key) {
                                                Style{}.key(key), run.command("history", {key}))});
 }
 
-// Returns the revision of the put. `original` has mod_revision 0 for a new key.
-Result<std::int64_t> save_edit(const Run& run, const mvccpb::KeyValue& original,
-                               const std::string& value) {
-  // The connection may have broken while the editor ran. The client repeats a read then, but
-  // not a write.
-  const auto present = run.store().get(original.key());
+// A missing key has mod_revision 0.
+Result<mvccpb::KeyValue> read_original(const Run& run, const std::string& key) {
+  const auto found = run.store().get(key);
+  if (!found) return found.error();
+  if (!found->kvs().empty()) return found->kvs(0);
+  mvccpb::KeyValue missing;
+  missing.set_key(key);
+  return missing;
+}
+
+// The revision of the put, or 0 if the value is as it was. Empty if the key has changed meanwhile.
+using Saved = std::optional<std::int64_t>;
+
+Result<Saved> save_edit(const Run& run, const mvccpb::KeyValue& original,
+                        const std::string& value) {
+  // The connection may have broken while the editor or the filter ran. The client repeats a read
+  // then, but not a write.
+  const auto present = read_original(run, original.key());
   if (!present) return not_saved(present.error());
+  if (present->mod_revision() != original.mod_revision()) return Saved{};
   pb::TxnRequest request;
   *request.add_compare() = unchanged(original.key(), original.mod_revision());
   pb::PutRequest& put = *request.add_success()->mutable_request_put();
@@ -42,8 +62,16 @@ Result<std::int64_t> save_edit(const Run& run, const mvccpb::KeyValue& original,
       return not_saved(error);
     return Error{error.code, error.message + ". The value may not have been saved"};
   }
-  if (!response->succeeded()) return edit_conflict(run, original.key());
-  return response->header().revision();
+  return response->succeeded() ? Saved{response->header().revision()} : Saved{};
+}
+
+// The user's text is for the value that the editor has shown, so a conflict is an error.
+Result<std::int64_t> save_text(const Run& run, const mvccpb::KeyValue& original,
+                               const std::string& value) {
+  const auto saved = save_edit(run, original, value);
+  if (!saved) return saved.error();
+  if (!*saved) return edit_conflict(run, original.key());
+  return **saved;
 }
 
 void print_edit(const Run& run, std::int64_t revision) {
@@ -60,32 +88,49 @@ void print_edit(const Run& run, std::int64_t revision) {
 class Edit final : public BrowseCommand {
  public:
   Edit()
-      : BrowseCommand{{.use = "edit [options] <key>",
-                       .summary = "Change a value in your editor",
+      : BrowseCommand{{.use = "edit [options] <key> [-- filter arg1 arg2 ...]",
+                       .summary = "Change a value in your editor, or through a filter",
                        .description = "Opens the value in $VISUAL, $EDITOR or vi, and saves it if "
                                       "nobody else has changed the key.\n"
                                       "If the key has changed, your text is kept in a file. A "
                                       "missing key is created.\n\n"
+                                      "A filter after -- replaces the editor: it reads the value, "
+                                      "and prints the new one. For a\n"
+                                      "missing key, its input is empty. It runs again if another "
+                                      "client has changed the key meanwhile.\n"
+                                      "If it fails or prints nothing, or if the key has been "
+                                      "deleted, nothing is saved.\n\n"
                                       "The key keeps its lease. The value keeps its encoding, its "
                                       "line endings, and its final newline\nor the lack of one.",
                        .examples = "  quoratectl edit app/config.yaml\n"
-                                   "  EDITOR='code --wait' quoratectl edit app/config.yaml",
+                                   "  EDITOR='code --wait' quoratectl edit app/config.yaml\n"
+                                   "  quoratectl edit app/config -- jq -c '.limit = 5'\n"
+                                   "  quoratectl edit visits -- sh -c 'read n; echo $((n + 1))'",
                        .group = Group::key_value,
                        .arguments = {cli::Argument::key}}} {
-    flags().add("raw", is_raw_, "store the file's bytes as they are; needed for binary values");
+    flags().add("raw", is_raw_, "store the new bytes as they are; needed for binary values");
+  }
+
+  Outcome<> run(v3::Context& context, const std::vector<std::string>& args) override {
+    // In `edit -- -key -- filter`, the first -- only protects the key.
+    const auto separator = context.invocation().separator;
+    const bool has_second_separator = separator == 0U && args.size() > 2 && args[1] == "--";
+    if (separator != 1U && !has_second_separator) return BrowseCommand::run(context, args);
+    filter_.assign(args.begin() + (has_second_separator ? 2 : 1), args.end());
+    return BrowseCommand::run(context, {args[0]});
   }
 
  private:
   [[nodiscard]] std::string mistake(const std::vector<std::string>& args) const override {
-    return args.size() != 1 || args[0].empty() ? "edit takes one key" : "";
+    return args.size() != 1 || args[0].empty() ? "edit takes one key. A filter needs -- before it"
+                                               : "";
   }
 
   Status browse(const Run& run, const std::vector<std::string>& args) override {
-    const auto found = run.store().get(args[0]);
+    if (!filter_.empty()) return filter_until_saved(run, args[0]);
+    const auto found = read_original(run, args[0]);
     if (!found) return found.error();
-    mvccpb::KeyValue original;
-    original.set_key(args[0]);
-    if (!found->kvs().empty()) original = found->kvs(0);
+    const mvccpb::KeyValue& original = *found;
     if (!is_raw_ && !is_text(original.value())) {
       return Error{
           Code::failed_precondition,
@@ -127,7 +172,7 @@ class Edit final : public BrowseCommand {
     if (is_raw_) {
       const Status sound = v3::check_envelope(*saved, run.context.err());
       if (!sound) return not_saved(sound.error());
-      return save_edit(run, original, *saved);
+      return save_text(run, original, *saved);
     }
     const auto edited = edited_value(original.value(), *saved);
     if (!edited) return not_saved(edited.error());
@@ -136,10 +181,63 @@ class Edit final : public BrowseCommand {
     }
     for (const std::string& note : edited->notes) run.context.err() << note << '\n';
     if (edited->value == original.value()) return std::int64_t{0};
-    return save_edit(run, original, edited->value);
+    return save_text(run, original, edited->value);
+  }
+
+  Status filter_until_saved(const Run& run, const std::string& key) const {
+    Rng rng{random_seed()};
+    bool has_existed = false;
+    for (std::int64_t attempts = 1;; ++attempts) {
+      const auto began = std::chrono::steady_clock::now();
+      const auto original = read_original(run, key);
+      if (!original) return not_saved(original.error());
+      const bool exists = original->mod_revision() != 0;
+      if (has_existed && !exists) {
+        return not_saved({Code::aborted, Style{}.key(key) + " was deleted in the meantime"});
+      }
+      has_existed = exists;
+      const auto value = filtered(run, original->value());
+      if (!value) return not_saved(value.error());
+      const auto saved =
+          *value == original->value() ? Result<Saved>{Saved{0}} : save_edit(run, *original, *value);
+      if (!saved) return saved.error();
+      if (*saved) {
+        print_edit(run, **saved);
+        return {};
+      }
+      const auto now = std::chrono::steady_clock::now();
+      const auto pause_max = std::min<std::chrono::nanoseconds>(
+          (now - began) * std::min(attempts, kBackoffAttemptsMax), std::chrono::seconds{1});
+      (void)run.context.loop().run_until([] { return false; },
+                                         now + pause_max * rng.between(0, 100) / 100);
+    }
+  }
+
+  // Ensures: the result is not empty.
+  [[nodiscard]] Result<std::string> filtered(const Run& run, const std::string& value) const {
+    if (!is_raw_ && !is_text(value)) {
+      return Error{Code::failed_precondition, "the value is not text; --raw filters it anyway"};
+    }
+    auto output = run_filter(filter_, run.context.invocation().variables, value,
+                             run.context.flags().input_bytes_max());
+    if (!output) return Error{Code::aborted, "the filter failed: " + output.error().message};
+    if (output->empty() || (!is_raw_ && (*output == "\n" || *output == "\r\n"))) {
+      return Error{Code::aborted, "the filter has printed nothing"};
+    }
+    if (is_raw_) {
+      if (Status sound = v3::check_envelope(*output, run.context.err()); !sound)
+        return sound.error();
+      return output;
+    }
+    auto edited = edited_value(value, *output);
+    if (!edited || edited->value.empty()) {
+      return Error{Code::invalid_argument, "the filter's output is not text; --raw stores it"};
+    }
+    return std::move(edited->value);
   }
 
   bool is_raw_ = false;
+  std::vector<std::string> filter_;  // empty: use the editor
 };
 
 }  // namespace

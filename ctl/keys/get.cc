@@ -9,6 +9,7 @@
 #include "ctl/keys/commands.h"
 #include "ctl/keys/matches.h"
 #include "ctl/keys/page_output.h"
+#include "ctl/keys/wait_flags.h"
 #include "ctl/shell/io/hint.h"
 #include "ctl/shell/text/table.h"
 #include "ctl/v3/client/error_text.h"
@@ -104,14 +105,20 @@ class Get final : public v3::ClientCommand {
       : v3::ClientCommand{
             {.use = "get [options] <key> [range_end]",
              .summary = "Get a key or a range of keys",
-             .description =
-                 "Gets the key, or the keys from <key> up to but not including "
-                 "[range_end]: each key on a line, then\nits value. A key that "
-                 "does not exist prints nothing, and is an error only with --must-exist or --raw.",
+             .description = "Gets the key, or the keys from <key> up to but not including "
+                            "[range_end]: each key on a line, then\nits value. A key that "
+                            "does not exist prints nothing, and is an error only with --must-exist "
+                            "or --raw.\n\n"
+                            "With --wait, watches until the key or any key of the range exists, "
+                            "and also waits for a server.\n"
+                            "When the time is up, exits with 8 if a last read confirms the lack, "
+                            "and with 1 if no server responds.",
              .examples = "  quoratectl get foo\n"
                          "  quoratectl get --prefix app/          # all keys below app/\n"
                          "  quoratectl get --pattern 'app/*/port' # * ? and ** as in ls\n"
                          "  quoratectl get foo --must-exist       # exits with 8 if it is missing\n"
+                         "  quoratectl get app/ready --wait 60s   # until the key exists\n"
+                         "  quoratectl get job --wait 5m --if-value done\n"
                          "  quoratectl get a m                    # a <= key < m\n"
                          "  quoratectl get foo --rev=17           # as it was at revision 17\n"
                          "  quoratectl get foo --time=1h          # as it was an hour ago\n"
@@ -142,13 +149,16 @@ class Get final : public v3::ClientCommand {
     if (is_pattern_) {
       if (auto checked = check_pattern_flags(args, *request); !checked) return checked;
     }
+    if (auto checked = wait_.check({*request, is_pattern_}); !checked) return checked;
     const bool has_pages = is_pattern_ || is_decoded_in_pages(*request);
     if (auto prepared = source_.prepare(context); !prepared) return prepared;
     if (source_.has_backup() && request->key().empty())
       return Failure{kExitError, "key is not provided"};
-    const auto sources = source_.open(context, {&time_}, [&] {
+    const auto connect = [&] {
       return has_pages ? browse::connect_for_pages(context) : context.connect();
-    });
+    };
+    const auto sources =
+        source_.open(context, {&time_}, [&] { return wait_.connect(context, connect); });
     if (!sources) return sources.error();
     browse::Source& source = sources->named();
     auto decoder = decode_.decoder(context.flags().output, context.err());
@@ -158,6 +168,11 @@ class Get final : public v3::ClientCommand {
     request->set_revision(*revision);
     if (*revision == 0) decoder->add_resource_versions();
     if (get_.print_value_only) decoder->separate_documents();
+    if (wait_.is_set()) {
+      const auto found_at = wait_.wait(context, *sources->server, {*request, is_pattern_}, args[0]);
+      if (!found_at) return found_at.error();
+      request->set_revision(*found_at);
+    }
     const auto is_found = is_pattern_ ? print_matches(context, source, *request, *decoder)
                           : has_pages ? print_pages(context, source, *request, *decoder)
                                       : print_range(context, *sources, *request, *decoder);
@@ -204,6 +219,7 @@ class Get final : public v3::ClientCommand {
   bool is_pattern_ = false;
   bool must_exist_ = false;
   bool is_raw_ = false;
+  WaitFlags wait_{*this};
   v3::DecodeFlags decode_{*this};
   v3::TimeFlag time_{flags(), "time", "rev",
                      "read the keys as of this time, such as 1h or '2026-12-24 14:05'"};

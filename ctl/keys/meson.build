@@ -15,6 +15,7 @@ ctl_keys_lib = static_library(
   'read_progress.cc',
   'registration.cc',
   'snapshot_commands.cc',
+  'wait_flags.cc',
   include_directories : root_inc,
   cpp_args : cold_args,
   dependencies : [ctl_browse_dep, fmt_dep],

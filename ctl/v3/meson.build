@@ -42,6 +42,7 @@ ctl_v3_lib = static_library(
   'commands/move_leader.cc',
   'commands/auth/permission_range.cc',
   'commands/auth/role.cc',
+  'commands/settled_watch.cc',
   'commands/snapshot_save.cc',
   'commands/snapshot_target.cc',
   'commands/txn.cc',

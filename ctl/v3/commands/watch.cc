@@ -14,6 +14,7 @@
 #include "ctl/shell/text/pattern.h"
 #include "ctl/v3/client/watcher.h"
 #include "ctl/v3/commands/commands.h"
+#include "ctl/v3/commands/settled_watch.h"
 #include "ctl/v3/commands/watch_words.h"
 #include "ctl/v3/context.h"
 #include "ctl/v3/denial.h"
@@ -212,7 +213,7 @@ void Show::drop_if_oversized(std::vector<std::string>& variables, const std::str
   if (dropped == 0) return;
   context_.err() << fmt::format(
       "Warning: {} of revision {} is too large for the environment, so the command runs without "
-      "it.\n",
+      "it. With --settle, the command reads the keys itself.\n",
       name, revision);
 }
 
@@ -286,6 +287,13 @@ class Watch final : public ClientCommand {
                  "ETCD_WATCH_KEY,\n"
                  "ETCD_WATCH_VALUE (all three in double quotes) and ETCD_WATCH_REVISION in its "
                  "environment.\n\n"
+                 "With --settle, the command runs once the watch is established, and again "
+                 "whenever changes\n"
+                 "have paused for that time, or after ten times that. It gets only "
+                 "ETCD_WATCH_REVISION, and\n"
+                 "reads the keys itself. It also runs after each reconnection, and again after it "
+                 "has failed.\n"
+                 "Only a signal or a lasting denial ends such a watch.\n\n"
                  "With -i, reads watch commands from standard input, one per line. The line "
                  "`progress` requests\n"
                  "the revision up to which all changes have been shown.",
@@ -295,6 +303,7 @@ class Watch final : public ClientCommand {
                          "  quoratectl watch foo --rev=17         # also what happened since "
                          "then\n"
                          "  quoratectl watch app/ --prefix -w ndjson --resume app.position\n"
+                         "  quoratectl watch app/ --prefix --settle 1s -- ./render\n"
                          "  quoratectl watch /registry/pods/ --prefix --decode\n"
                          "  quoratectl watch foo -- sh -c 'env | grep ETCD_WATCH_'\n"
                          "  ETCDCTL_WATCH_KEY=foo quoratectl watch -- ./on-change.sh\n"
@@ -303,12 +312,16 @@ class Watch final : public ClientCommand {
              .arguments = {cli::Argument::key, cli::Argument::key}}} {
     watch_.declare(flags());
     flags().add("resume", resume_, "keep the position in this file, and resume from it");
+    flags().add("settle", settle_,
+                "run the command at the start, and once after changes have paused for this time: "
+                "1, 0.5 or 5m");
   }
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     const WatchVariables variables{context.invocation().variable("ETCDCTL_WATCH_KEY"),
                                    context.invocation().variable("ETCDCTL_WATCH_RANGE_END")};
     if (auto done = variables.check(); !done) return done;
+    if (auto done = check_settle_flags(); !done) return done;
     const bool is_resumed = find_flag("--resume")->was_given;
     if (is_resumed && watch_.interactive) {
       return bad_args("choose one of --resume and --interactive");
@@ -322,11 +335,15 @@ class Watch final : public ClientCommand {
     if (auto checked = decode_.check_range(words->keys); !checked) return checked;
     const auto request = watch_.request(words->keys);
     if (!request) return request.error();
+    const std::string pattern = watch_.pattern_in(words->keys);
+    if (settle_) {
+      if (words->command.empty()) return bad_args("--settle needs a command after --");
+      return run_settled(context, {*request, pattern, words->command, *settle_});
+    }
     const auto client = context.connect();
     if (!client) return client.error();
     auto decoder = make_decoder(context);
     if (!decoder) return decoder.error();
-    const std::string pattern = watch_.pattern_in(words->keys);
     if (is_resumed)
       return run_resumed(context, *decoder, **client, *request, pattern, words->command, resume_);
     Show show{context, *decoder, **client, *request, pattern, words->command};
@@ -339,6 +356,20 @@ class Watch final : public ClientCommand {
 
  private:
   Outcome<> run_lines(Context& context, const WatchVariables& variables) const;
+  [[nodiscard]] Outcome<> check_settle_flags() const {
+    if (!settle_) return {};
+    for (const auto& [name, is_set] : {std::pair{"--resume", find_flag("--resume")->was_given},
+                                       {"--rev", find_flag("--rev")->was_given},
+                                       {"--interactive", watch_.interactive},
+                                       {"--prev-kv", watch_.prev_kv},
+                                       {"--progress-notify", watch_.progress_notify},
+                                       {"--decode", decode_.is_asked()}}) {
+      if (is_set)
+        return bad_args(
+            fmt::format("--settle watches from now, and shows no changes: omit {}", name));
+    }
+    return {};
+  }
   [[nodiscard]] Outcome<Decoder> make_decoder(Context& context) const {
     auto decoder = decode_.decoder(context.flags().output, context.err());
     if (decoder) decoder->add_resource_versions();
@@ -347,6 +378,7 @@ class Watch final : public ClientCommand {
 
   WatchFlags watch_;
   std::string resume_;
+  std::optional<std::chrono::nanoseconds> settle_;
   DecodeFlags decode_{*this};
 };
 

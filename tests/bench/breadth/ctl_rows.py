@@ -10,6 +10,7 @@ from breadth import api_rows, stores
 from breadth.bench import COMMAND, STORE, Bench, span
 from breadth.rows import Floor, Row, Section, Way, prepared, unprepared
 from breadth.stores import BIG, CHANGING, LAST, LEASED, PASSWORD
+from servers import Failure
 
 FORMATS = ("ndjson", "json", "yaml", "properties")
 
@@ -126,6 +127,16 @@ def mirror(bench: Bench) -> Iterator[None]:
             process.kill()
 
 
+def awaited(bench: Bench) -> Iterator[None]:
+    key = bench.prefix()
+    yield
+    with bench.start("get", "--wait=1m", key) as process:
+        bench.setup("KV/Put", key=key, value=b"ready")
+        process.communicate()
+    if process.returncode != 0:
+        raise Failure(f"get --wait ends with status {process.returncode}")
+
+
 def deleted(prefix: bytes) -> Callable[[Bench], int]:
     """Deletes the keys. Returns the revision before."""
     def delete(bench: Bench) -> int:
@@ -233,6 +244,8 @@ READS = [
       for form in FORMATS),
     EXPORT_LEASED,
     row("import --diff --prune --prefix", STORE, file_of, status=9, floor=floor_of(GET_PREFIX)),
+    row("watch --prefix --settle=1s", STORE, "--", "echo", "ran", until=b"ran",
+        floor=floor_of(HISTORY)),
     row("lease list"),
     row("lease list -l", floor=floor_of(EXPORT_LEASED)),
     row("lease timetolive --keys", in_hex(api_rows.kept_lease)),
@@ -270,6 +283,9 @@ WRITES = [
         floor=floor_of(row("lock", "name", "true"))),
     row("edit --raw", lambda bench: bench.put(value=bench.inputs.value), writes=True,
         floor=times(2, floor_of(PUT))),
+    row("edit", lambda bench: bench.put(value=b"1"), "--", "tr", "1", "2", note="with a filter",
+        writes=True, floor=times(2, floor_of(PUT))),
+    Row("get --wait and a put", awaited, times(2, floor_of(PUT)), writes=True),
     row("del", lambda bench: bench.put(value=bench.inputs.value), writes=True),
     row("del --prefix", stores.some_keys, writes=True),
     row("txn", writes=True, stdin=lambda bench: b"\n%s\n\n" % b"".join(

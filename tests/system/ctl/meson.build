@@ -79,7 +79,7 @@ test(
   timeout : 300,
 )
 
-foreach name : ['lock', 'lock_contention']
+foreach name : ['consumers', 'lock', 'lock_contention', 'long_commands']
   test(
     'ctl_' + name,
     python,

@@ -242,6 +242,7 @@ READS = [
     *(row(f"export --format={form}", STORE, floor=floor_of(GET_PREFIX)) for form in FORMATS),
     *(row(f"export --format={form}", "big/", floor=floor_of(GET_BIG), note="of large values")
       for form in FORMATS),
+    row("export --env-names --must-exist", STORE, floor=floor_of(GET_PREFIX)),
     EXPORT_LEASED,
     row("import --diff --prune --prefix", STORE, file_of, status=9, floor=floor_of(GET_PREFIX)),
     row("watch --prefix --settle=1s", STORE, "--", "echo", "ran", until=b"ran",

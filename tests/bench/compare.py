@@ -36,7 +36,8 @@ from servers import Contender, Failure
 
 BUILT_CLIENT = "ctl/quoratectl"  # in a build directory
 # These run only with --only.
-LONG_SECTIONS = (*detail.huge_store.SECTIONS, cost_rows.CADENCE_SECTION, size_rows.LARGEST.section)
+LONG_SECTIONS = (*detail.huge_store.SECTIONS, *detail.operator_jobs.SECTIONS,
+                 cost_rows.CADENCE_SECTION, size_rows.LARGEST.section)
 EXAMPLES = """examples:
   scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 45 minutes
   scripts/bench --etcd /opt/etcd/etcd --sizes   up to a million keys: five minutes
@@ -45,6 +46,7 @@ EXAMPLES = """examples:
   scripts/bench --only "v2 on" --write          measure and publish v2, with an etcd before 3.6
   scripts/bench --costs                         CPU time, disk writes and zones: 23 minutes
   scripts/bench --only cadence                  the costs with a compaction every 5 min: 20 minutes
+  scripts/bench --only "store of 8 GB"          an operator's jobs; also "10 million keys"
   scripts/bench --only "puts, 300" --quick      a first look at some rows
   scripts/bench --baseline /tmp/quorate-before  did a change cost speed? two minutes
   scripts/bench --long-run --help               an hour of Kubernetes' load, with verdicts

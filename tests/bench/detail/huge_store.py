@@ -152,8 +152,8 @@ def save_snapshot(bench: Bench) -> None:
               "save", str(bench.cluster.directory / "copy.db"))
 
 
-def add_learner(bench: Bench) -> None:
-    cluster, leader = bench.cluster, bench.cluster.members[0]
+def add_learner(bench: Bench, keys: int) -> None:
+    cluster, leader = bench.cluster, bench.cluster.leader()
     new = Member(cluster.contender, cluster.directory, "copy")
     added = wait_for("the learner to be added", pause=0.2, attempt=lambda: leader.call(
         "cluster/member/add", {"peerURLs": [new.peer_url], "isLearner": True}))
@@ -162,10 +162,10 @@ def add_learner(bench: Bench) -> None:
     def attempt() -> bool | None:
         new.check_alive()
         index = int(leader.call("maintenance/status", {})["raftIndex"]) - FIXED_RATE
-        return has_caught_up(url, index, bench.size(STORE.keys)) or None
+        return has_caught_up(url, index, keys) or None
 
     try:
-        new.spawn_in([leader, new], "--initial-cluster-state=existing",
+        new.spawn_in([*cluster.members, new], "--initial-cluster-state=existing",
                      f"--listen-metrics-urls={url}")
         wait_for("the learner to catch up", attempt, pause=0.5)
     finally:
@@ -204,6 +204,6 @@ STEPS = [
     maintenance("hash of the history", lambda bench: wait_for(
         "a hash", lambda: bench.cluster.members[0].call("maintenance/hashkv", {}, TIMEOUT))),
     maintenance("snapshot save", save_snapshot),
-    maintenance("new member catches up", add_learner),
+    maintenance("new member catches up", lambda bench: add_learner(bench, bench.size(STORE.keys))),
     maintenance("compaction of half the rows", compact),
 ]

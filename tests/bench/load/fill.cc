@@ -29,6 +29,8 @@ struct Options {
   std::size_t connections = 10;
   std::size_t streams = 100;
   bool random_order = false;
+  std::uint64_t seed = 0;  // not 0: draws the keys at random, so that some repeat
+  double rate = 0;         // puts a second; 0: unlimited
   std::string token;
 };
 
@@ -42,12 +44,13 @@ void fill_keys(const Options& options) {
   if (options.ops == 0 || options.ops > options.keys) give_up("--ops must be 1 to --keys");
   const Values values{options.value_bytes};
   const std::uint64_t count = options.keys + options.overwrites;
+  Rng rng{options.seed};
   const auto request = [&](std::uint64_t number) {
     std::vector<std::string> puts;
     const std::uint64_t first = number * options.ops;
     for (std::uint64_t i = first; i < std::min(first + options.ops, count); ++i) {
-      const std::uint64_t key =
-          options.random_order ? scattered(i, options.keys) : i % options.keys;
+      std::uint64_t key = options.random_order ? scattered(i, options.keys) : i % options.keys;
+      if (options.seed != 0) key = rng.below(options.keys);
       puts.push_back(put_request(padded(key, kFillKeyBytes), values.at(i)));
     }
     return options.ops == 1 ? puts.front() : txn_of(puts);
@@ -59,6 +62,11 @@ void fill_keys(const Options& options) {
                options.connections, options.streams}};
   const std::uint64_t requests = (count + options.ops - 1) / options.ops;
   const auto begin = Steady::now();
+  for (std::uint64_t due = 0; options.rate > 0 && due < requests;) {
+    due = static_cast<std::uint64_t>(seconds_since(begin) * options.rate) / options.ops;
+    calls.set_limit(std::min(due, requests));
+    loop.run_for(std::chrono::milliseconds{5});
+  }
   calls.set_limit(requests);
   loop.run_until([&] { return calls.done() == requests; });
   std::printf("per_second=%.0f all=%llu\n", static_cast<double>(count) / seconds_since(begin),
@@ -98,6 +106,8 @@ void add_fill(CLI::App& app, Run& run) {
   fill->add_option("--connections", options->connections)->capture_default_str();
   fill->add_option("--streams", options->streams, "of each connection")->capture_default_str();
   fill->add_flag("--random-order", options->random_order);
+  fill->add_option("--seed", options->seed, "draw the keys at random");
+  fill->add_option("--rate", options->rate, "puts a second");
   fill->add_option("--token", options->token);
   const auto add = [&run, options](CLI::App* command, auto job) {
     command->callback([&run, options, job] {

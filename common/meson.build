@@ -82,6 +82,7 @@ common_lib = static_library(
   'sys/thread_call.cc',
   'health.cc',
   'text/shown.cc',
+  'text/hidden_passwords.cc',
   include_directories : root_inc,
   dependencies : [
     boost_dep, fmt_dep, json_dep, precompiled_dep, resolv_dep, text_deps, threads_dep,

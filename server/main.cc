@@ -14,6 +14,7 @@
 #include "common/sys/resolved_url.h"
 #include "common/sys/resources.h"
 #include "common/sys/service_lookup.h"
+#include "common/text/hidden_passwords.h"
 #include "server/bootstrap/probe/scale_check.h"
 #include "server/bootstrap/repair/repair.h"
 #include "server/bootstrap/start.h"
@@ -121,7 +122,8 @@ int serve_as_gateway(const quorate::config::GatewayConfig& settings, const quora
 }
 
 int report(const quorate::config::ConfigError& error) {
-  std::fputs(error.err.c_str(), stderr);  // first, because it has the usage of --help
+  // Standard error comes first, because it has the usage of --help.
+  std::fputs(quorate::without_url_passwords(error.err).c_str(), stderr);
   std::fputs(error.out.c_str(), stdout);
   if (!error.is_reported()) quorate::print_reason(error.what());
   return error.exit_code;

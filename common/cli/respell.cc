@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "common/text/hidden_passwords.h"
+
 namespace quorate::cli {
 namespace {
 
@@ -64,7 +66,11 @@ struct Respeller {
     if (name.empty() || name[0] == '-') return "bad flag syntax: " + word;
     const auto flag = is_go ? find_go_flag(command, word) : command.find_flag("--" + name);
     if (!flag) out.unknown_flag = name;
-    if (!flag) return (is_go ? "flag provided but not defined: -" : "unknown flag: --") + name;
+    if (!flag && !is_go) return "unknown flag: --" + name;
+    if (!flag) {
+      const std::string shown = word[1] == '-' ? '-' + name : without_attached_password('-' + name);
+      return "flag provided but not defined: " + shown;
+    }
     const auto equals = word.find('=');
     const auto value = equals == kNone ? std::nullopt : std::optional{word.substr(equals + 1)};
     if (!write(*flag, name, value))
@@ -81,7 +87,8 @@ struct Respeller {
       const auto flag = command.find_flag('-' + letter);
       if (!flag) {
         out.unknown_flag = letters.substr(0, letters.find('='));  // as in -prefix
-        return fmt::format("unknown shorthand flag: '{}' in -{}", letter, letters);
+        return fmt::format("unknown shorthand flag: '{}' in {}", letter,
+                           without_attached_password('-' + std::string{letters}));
       }
       std::optional<std::string> value;
       if (!flag->is_bool() && !rest.empty()) value = rest;

@@ -10,6 +10,7 @@
 
 #include "common/json/string_literal.h"
 #include "common/text/go_text.h"
+#include "common/text/hidden_passwords.h"
 #include "common/text/utf8.h"
 
 namespace quorate {
@@ -171,9 +172,9 @@ std::string log_line(LogFormat format, LogTime precision, Clock::Wall time, LogL
   const std::string when = timestamp(time, precision);
   const Parts parts = take_logger(fields);
   if (format != LogFormat::json) {
-    return with_escaped_controls(console_line(when, level, message, parts));
+    return with_escaped_controls(without_url_passwords(console_line(when, level, message, parts)));
   }
-  std::string line = json_line(when, level, message, parts);
+  std::string line = without_url_passwords(json_line(when, level, message, parts));
   // In UTF-8, every C1 character begins with this byte.
   if (line.find('\xc2') != std::string::npos) line = with_escaped_controls(line);
   return line;

@@ -8,6 +8,7 @@
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
 #include "common/text/hex_digit.h"
+#include "common/text/hidden_passwords.h"
 #include "common/text/url_escape.h"
 
 namespace quorate {
@@ -86,6 +87,14 @@ Error with_list_advice(Error error, std::string_view item, std::string_view list
   return error;
 }
 
+// A slash or a comma in a password ends the URL early, so `error` may quote a part of the password.
+Error list_error(Error error, std::string_view item, std::string_view list) {
+  const std::string masked = without_url_passwords(list);
+  if (masked == list) return with_list_advice(std::move(error), item, list);
+  if (const auto urls = parse_urls(masked); !urls) return urls.error();
+  return bad_url(go_quoted(masked) + " has a special character in a password; percent-encode it");
+}
+
 }  // namespace
 
 // Member IDs are hashes of text_, so no release may spell it differently.
@@ -153,7 +162,7 @@ Result<std::vector<Url>> parse_urls(std::string_view comma_separated) {
   std::vector<Url> urls;
   for (const std::string& item : split_commas(comma_separated)) {
     auto url = Url::parse(trimmed(item));
-    if (!url) return with_list_advice(url.error(), trimmed(item), comma_separated);
+    if (!url) return list_error(url.error(), trimmed(item), comma_separated);
     urls.push_back(std::move(*url));
   }
   std::sort(urls.begin(), urls.end());

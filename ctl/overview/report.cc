@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "common/text/hidden_passwords.h"
 #include "common/text/rfc3339.h"
 #include "common/version.h"
 #include "ctl/overview/screen.h"
@@ -80,7 +81,7 @@ std::string report_text(const Gathered& all, const findings::Diagnosis& diagnosi
   for (const EndpointFacts& facts : all.facts) {
     text += report_section(facts, "metrics", metric_lines(facts.metrics));
   }
-  return text;
+  return without_url_passwords(text);
 }
 
 }  // namespace quorate::ctl::overview

@@ -1,6 +1,7 @@
 #include <ostream>
 #include <string>
 
+#include "common/text/hidden_passwords.h"
 #include "ctl/overview/commands.h"
 #include "ctl/overview/gather.h"
 #include "ctl/overview/json.h"
@@ -63,8 +64,9 @@ class StatusCommand final : public v3::ClientCommand {
     if (!all) return without_diagnosis(all.error());
     const findings::Diagnosis diagnosis = judge(all->state, certificate_days_);
     if (report_.empty() || !PartFile::is_standard_output(report_)) {
-      context.out() << (output->is_json ? status_json(all->state, diagnosis)
-                                        : status_text(all->state, diagnosis, output->style));
+      context.out() << without_url_passwords(
+          output->is_json ? status_json(all->state, diagnosis)
+                          : status_text(all->state, diagnosis, output->style));
     }
     if (!report_.empty()) {
       if (const Status saved = save_report(report_, report_text(*all, diagnosis)); !saved) {

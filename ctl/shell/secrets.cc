@@ -10,6 +10,7 @@
 #include "common/fs/text_file.h"
 #include "common/pack/age_keys.h"
 #include "common/text/comma_list.h"
+#include "common/text/hidden_passwords.h"
 #include "common/text/spelling.h"
 #include "ctl/shell/completion.h"
 #include "ctl/shell/text/shown.h"
@@ -25,8 +26,9 @@ std::string masked_login(const std::string& login) {
   return colon == std::string::npos ? login : login.substr(0, colon + 1) + kMask;
 }
 
-// A word that begins with a dash: --password=x, or -uann:x.
-std::string masked_flag(const std::string& word) {
+// A word that begins with a dash: --password=x, -px, or -uann:x.
+std::string masked_flag(const std::string& typed) {
+  std::string word = without_attached_password(typed);
   const auto equals = word.find('=');
   if (word.find(':') < equals) return masked_login(word);
   if (equals == std::string::npos) return word;
@@ -48,11 +50,11 @@ bool ends_within_password(const std::string& item) {
 
 std::vector<std::string> without_passwords(const std::vector<std::string>& items) {
   std::vector<std::string> masked;
+  const auto has_at = [](const std::string& each) { return each.find('@') != std::string::npos; };
+  auto last = items.begin();  // the next item that ends a password
   for (auto item = items.begin(); item != items.end(); ++item) {
     std::string endpoint = *item;
-    const auto last = std::find_if(item, items.end(), [](const std::string& each) {
-      return each.find('@') != std::string::npos;
-    });
+    if (last <= item) last = std::find_if(item, items.end(), has_at);
     if (last != items.end() && ends_within_password(endpoint)) {
       while (item != last) endpoint.append(",").append(*++item);
     }

@@ -14,6 +14,7 @@
 #include "common/stop_process.h"
 #include "common/sys/process_title.h"
 #include "common/text/go_text.h"
+#include "common/text/hidden_passwords.h"
 #include "server/config/flags/help.h"
 #include "server/config/flags/secrets.h"
 #include "server/datadir/directory_lock.h"
@@ -141,7 +142,7 @@ void report_fatal_to_log(const config::Loaded& loaded) {
 }
 
 void print_reason(std::string_view why) {
-  print_error(std::string{program_invocation_short_name} + ": " + std::string{why});
+  print_error(std::string{program_invocation_short_name} + ": " + without_url_passwords(why));
 }
 
 void say_fatal(const config::Loaded& loaded, std::string_view why) {

@@ -7,6 +7,7 @@
 #include <sstream>
 #include <unistd.h>
 
+#include "common/text/hidden_passwords.h"
 #include "common/text/shell_word.h"
 #include "common/version.h"
 
@@ -65,7 +66,7 @@ std::string ready_text(const config::Config& config, bool has_users) {
   if (config.http.enable_console && config.http.enable_grpc_gateway && !url.is_unix()) {
     text += line("console", url.text() + "/ui");
   }
-  return text + line("try", status_command(config, url, has_users)) + '\n';
+  return without_url_passwords(text + line("try", status_command(config, url, has_users)) + '\n');
 }
 
 }  // namespace quorate

@@ -5,6 +5,7 @@
 #include <system_error>
 
 #include "common/fs/descriptor.h"
+#include "common/text/hidden_passwords.h"
 
 namespace quorate::ctl {
 
@@ -55,7 +56,8 @@ int DescriptorStream::sync() {
 // Drops any bytes that cannot be written.
 bool DescriptorStream::write_out() {
   if (writes_ == Writes::each_line) {
-    write_all(line_);
+    // Only standard error is written by lines. Its messages quote the URLs that members advertise.
+    write_all(without_url_passwords(line_));
     line_.clear();
   } else {
     write_all({pbase(), static_cast<std::size_t>(pptr() - pbase())});

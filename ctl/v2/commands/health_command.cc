@@ -1,10 +1,12 @@
 #include <csignal>
 #include <ostream>
+#include <sstream>
 #include <unistd.h>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "common/text/hidden_passwords.h"
 #include "ctl/v2/commands/commands.h"
 #include "ctl/v2/json_body.h"
 #include "ctl/v2/members.h"
@@ -58,7 +60,9 @@ Outcome<> run_cluster_health(const Request& request) {
   for (;;) {
     std::size_t good = 0;
     for (const Member& member : *members) {
-      if (check(**session, member, request.out())) ++good;
+      std::ostringstream lines;
+      if (check(**session, member, lines)) ++good;
+      request.out() << without_url_passwords(lines.str());
     }
     const bool is_healthy = good == members->size();
     request.out() << (is_healthy ? "cluster is healthy\n"

@@ -1,6 +1,7 @@
 #include "server/config/flags/secrets.h"
 
 #include "common/pack/age_keys.h"
+#include "common/text/hidden_passwords.h"
 #include "common/text/spelling.h"
 
 namespace quorate::config {
@@ -20,7 +21,7 @@ std::string loggable(std::string_view name, std::string_view value) {
   const bool is_login = has("join") || has("discovery") || has("rootpas");
   const bool is_token = has("token") && !has("cluster") && !has("authtoken") && !is_login;
   if (has(is_login ? "pas" : "pass") || has("pwd") || has("secret") || is_token) return "***";
-  if (ends_like(name, "password")) return "***";
+  if (ends_like(name, "password") || name == "-p") return "***";
   const bool names_user =
       has("user") || ends_like(name, "user") || has("credential") || bare.ends_with("auth");
   if (const auto colon = value.find(':'); names_user && colon != value.npos) {
@@ -28,7 +29,9 @@ std::string loggable(std::string_view name, std::string_view value) {
   }
   // A list of flags, which some units keep in ETCD_OPTS.
   const auto holds = [&](std::string_view part) { return value.find(part) != value.npos; };
-  if (has("opts") && (holds("password") || holds("-user"))) return "***";
+  if (has("opts") &&
+      (holds("password") || holds("-user") || value.starts_with("-p") || holds(" -p")))
+    return "***";
   // "http://root:secret@host:2379", or only "root:secret@host:2379"
   const auto at = value.rfind('@');
   if (at == value.npos) return std::string{value};
@@ -49,7 +52,7 @@ std::vector<std::string> loggable(std::vector<std::string> words) {
   for (std::string& word : words) {
     const std::string typed = word;
     const bool is_flag = typed.starts_with('-');
-    if (is_flag) word = loggable(std::string_view{typed});
+    if (is_flag) word = without_attached_password(loggable(std::string_view{typed}));
     word = loggable(flag, word);
     flag = is_flag && typed.find('=') == std::string::npos ? typed : "";
   }

@@ -7,6 +7,7 @@ from pathlib import Path
 from support.cases.cluster_case import ENVIRONMENT, ClusterCase
 from support.cases.member_case import main
 from support.certificates import make_certificates
+from support.cluster import form, start_all
 from support.ctl import endpoints, run_ctl
 from support.ports import free_port
 from support.relay import Relay
@@ -68,11 +69,50 @@ class Output(SecretsCase):
 
     def test_errors_of_usage_mask_the_word_that_they_quote(self):
         for text in (f"-uroot:{SECRET} get k", f"get k -u=root:{SECRET}",
-                     f"get k ---password={SECRET}", f"--v2 -uroot:{SECRET} ls"):
+                     f"get k ---password={SECRET}", f"--v2 -uroot:{SECRET} ls",
+                     f"-p{SECRET} get k", f"get k -p={SECRET}", f"--v2 -p{SECRET} ls",
+                     f"member add b --peer-urls=http://ann:{SECRET},a@b:1"):
             self.check_masked(text)
         warning = self.on_terminal("--v2", endpoints(self.single()), "ls", "/", "-u",
                                    f"root:{SECRET}")
         self.assertIn("root:***", warning)
+        self.assertIn("in -prefix", self.line("get k -prefix"))
+
+    def test_errors_of_the_server_mask_the_word_that_they_quote(self):
+        for text in (f"-p{SECRET}", f"stray -p{SECRET}", f"stray -p {SECRET}",
+                     f"gateway start -p{SECRET}", f"--advertise-client-urls=http://a:{SECRET}@b",
+                     f"--advertise-client-urls=http://a:{SECRET}/c@b:1",
+                     f"--initial-advertise-peer-urls=http://a:{SECRET},c@b:1"):
+            done = subprocess.run([self.program, *text.split()], cwd=self.directory, text=True,
+                                  capture_output=True, check=False)
+            self.assertIn("***", done.stderr, text)
+            self.assertNotIn(SECRET, done.stderr, text)
+
+    def test_no_log_or_report_has_the_password_of_an_advertised_url(self):
+        members = [self.member(name) for name in "abc"]
+        for member in members:
+            member.peer_url = member.peer_url.replace("//", f"//ann:{SECRET}@")
+            member.flags.append("--advertise-client-urls="
+                                + member.url.replace("//", f"//ann:{SECRET}@"))
+        start_all(form(members))
+        members[2].stop()
+        for text in ("status", "status -w json", "status --report -", "--v2 cluster-health",
+                     "endpoint health --cluster", "--v2 --debug ls"):
+            output = self.line(f"{endpoints(members[0])} {text}")
+            self.assertNotIn(SECRET, output, text)
+            self.assertRegex(output, r"\*\*\*|unreachable", text)
+        for member in members:
+            self.assertIn("ann:***@", member.log())
+            self.assertNotIn(SECRET, member.log())
+
+    def test_masking_takes_little_time_for_a_long_list(self):
+        def cpu_seconds(value):
+            process = subprocess.Popen([self.quoratectl, "help", value], env=ENVIRONMENT,
+                                       stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+            _, process.returncode, usage = os.wait4(process.pid, 0)
+            return usage.ru_utime
+        for value in ("1," * 60000, "1," * 60000 + "@", "a:b," * 30000, "://" * 40000):
+            self.assertLess(cpu_seconds(value), 2, value[:10])
 
     def test_the_server_log_masks_the_variables_of_clients(self):
         server = self.member("a")

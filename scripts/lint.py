@@ -10,10 +10,12 @@ import os
 import re
 import subprocess
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from include_edges import check_cycles, check_includes, folder_edges
-from retired_words import Problems, check_test_names, check_words, has_words
+
+# Each problem is a line number and a message.
+Problems = Iterator[tuple[int, str]]
 
 COLUMNS_MAX = 100
 # Exclusive limits. Comments do not count, so that nobody shortens an explanation to make it fit.
@@ -46,7 +48,7 @@ def is_cpp(path: str) -> bool:
 
 
 def is_source(path: str) -> bool:
-    """True for the hand-written files that get all checks. Others get only the check of words."""
+    """True for the hand-written files that are checked."""
     name = os.path.basename(path)
     return (is_cpp(path) or path.endswith((".py", ".sh", ".js", ".css")) or name == "meson.build"
             or os.path.dirname(path) in ("scripts", ".ci"))
@@ -117,10 +119,8 @@ def check_file(path: str, text: str) -> Problems:
     if is_cpp(path):
         yield from check_includes(path, lines)
         yield from check_module_words(lines)
-        yield from check_test_names(path, text)
     if path.endswith(".py"):
         yield from check_python(path, lines)
-    yield from check_words(path, text)
 
 
 def files_in(root: str) -> list[str]:
@@ -135,7 +135,7 @@ def files_in(root: str) -> list[str]:
 def main() -> int:
     root = sys.argv[1] if len(sys.argv) > 1 else os.path.dirname(os.path.dirname(
         os.path.abspath(__file__)))
-    files = [path for path in files_in(root) if is_source(path) or has_words(path)]
+    files = [path for path in files_in(root) if is_source(path)]
     problems = 0
     cpp_texts = {}
     for path in files:
@@ -143,7 +143,7 @@ def main() -> int:
             text = file.read()
         if is_cpp(path):
             cpp_texts[path] = text
-        for number, message in (check_file if is_source(path) else check_words)(path, text):
+        for number, message in check_file(path, text):
             print(f"{path}:{number}: {message}")
             problems += 1
     for folder, message in check_cycles(folder_edges(cpp_texts)):

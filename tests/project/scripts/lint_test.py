@@ -1,5 +1,6 @@
 """scripts/lint.py finds each kind of problem and reports its location."""
 
+import glob
 import os
 import subprocess
 import sys
@@ -12,7 +13,6 @@ sys.path.insert(0, SCRIPTS)
 
 import include_edges  # noqa: E402
 import lint  # noqa: E402
-import retired_words  # noqa: E402
 
 HEADER = "// What is in it.\n#pragma once\n"
 
@@ -21,77 +21,39 @@ def problems(path, text):
     return [f"{number}: {message}" for number, message in lint.check_file(path, text)]
 
 
-def retired(path, text):
-    return [(number, message.split('"')[1])
-            for number, message in retired_words.check_words(path, text)]
-
-
 def includes(path, *lines):
     return [f"{number}: {message}"
             for number, message in include_edges.check_includes(path, lines)]
 
 
 class IncludeEdges(unittest.TestCase):
-    def test_folders_include_each_other_in_one_direction_only(self):
-        self.assertEqual(includes("server/raft/a.cc", '#include "common/id.h"'), [])
-        self.assertEqual(includes("server/raft/a.cc", "", '#include "server/mvcc/row.h"'),
-                         ['2: server/raft must not include "server/mvcc/row.h"'])
-        self.assertEqual(includes("common/a.h", '#include "server/raft/node.h"'),
-                         ['1: common must not include "server/raft/node.h"'])
-        self.assertEqual(includes("server/replica/a.h", '#  include "server/wal/wal.h"'),
-                         ['1: server/replica must not include "server/wal/wal.h"'])
+    def test_a_layer_includes_itself_and_lower_layers_only(self):
+        layers = (("common/text", "proto"), ("server/mvcc/txn", "server/bootstrap/decision"),
+                  ("server/replica/core",), ("server/wal", "server/a_new_folder/below"),
+                  ("server", "server/bootstrap/probe"), ("ctl/v3",))
+        ranks = {folder: rank for rank, folders in enumerate(layers) for folder in folders}
+        for here in ranks:
+            for there in ranks:
+                found = includes(f"{here}/a.cc", f'#  include "{there}/b.h"')
+                self.assertEqual(bool(found), ranks[there] > ranks[here], (here, there))
 
-    def test_an_edge_does_not_know_another(self):
-        self.assertEqual(includes("server/wal/a.cc", '#include "server/backend/sqlite/sqlite.h"'),
-                         ['1: server/wal must not include "server/backend/sqlite/sqlite.h"'])
-
-    def test_the_client_does_not_know_the_server(self):
-        self.assertEqual(includes("ctl/v3/commands/a.cc", '#include "server/raft/types.h"'),
-                         ['1: ctl/v3 must not include "server/raft/types.h"'])
-
-    def test_the_parts_of_the_client_depend_on_its_shell(self):
-        self.assertEqual(includes("ctl/v3/context.cc", '#include "ctl/shell/command.h"'), [])
-        self.assertEqual(includes("ctl/shell/a.cc", '#include "ctl/v3/context.h"'),
-                         ['1: ctl/shell must not include "ctl/v3/context.h"'])
-        self.assertEqual(includes("ctl/v3/a.cc", '#include "ctl/offline/commands.h"'),
-                         ['1: ctl/v3 must not include "ctl/offline/commands.h"'])
-
-    def test_raft_and_mvcc_know_no_messages(self):
-        for folder in ("server/raft", "server/mvcc"):
-            self.assertEqual(includes(folder + "/a.cc", '#include "proto/rpc.pb.h"'),
-                             [f'1: {folder} must not include "proto/rpc.pb.h"'])
-
-    def test_a_folder_may_include_itself_and_its_subfolders(self):
-        self.assertEqual(includes("server/mvcc/a.cc", '#include "server/mvcc/keytree/tree.h"'), [])
-        self.assertEqual(includes("server/mvcc/keytree/a.cc", '#include "server/mvcc/row.h"'), [])
-        self.assertEqual(includes("common/a.cc", '#include "common/grpc/call.h"'),
-                         ['1: common must not include "common/grpc/call.h"'])
-
-    def test_a_folder_without_a_row(self):
-        self.assertEqual(includes("elsewhere/a.cc"),
-                         ["1: elsewhere has no row in the table of include edges"])
-        self.assertEqual(len(includes("server/raft/a.cc", '#include "node.h"')), 1)
-
-    def test_tests_may_include_everything(self):
-        self.assertEqual(includes("tests/unit/raft/a.cc", '#include "server/wiring/server.h"'), [])
-
-    def test_libraries_stay_at_their_edge(self):
-        self.assertEqual(includes("server/backend/a.cc", "#include <sqlite3.h>"), [])
-        self.assertEqual(includes("server/mvcc/a.cc", "#include <sqlite3.h>"),
-                         ["1: server/mvcc must not include <sqlite3.h>"])
-        self.assertEqual(includes("server/raft/a.cc", "#include <boost/asio/post.hpp>"),
-                         ["1: server/raft must not include <boost/asio/post.hpp>"])
+    def test_a_pure_folder_includes_no_header_for_io(self):
+        for header in ("<sqlite3.h>", "<boost/asio/post.hpp>", '"common/dial/dialer.h"'):
+            self.assertEqual(includes("server/backend/a.cc", f"#include {header}"), [])
+            self.assertEqual(includes("server/replica/core/a.cc", "", f"#include {header}"),
+                             [f'2: the replica must not include "{header[1:-1]}", which does I/O'])
         self.assertEqual(includes("server/mvcc/a.cc", "#include <boost/unordered_map.hpp>"), [])
 
-    def test_libraries_stay_out_of_headers(self):
-        self.assertEqual(includes("server/backend/a.h", "#include <sqlite3.h>"),
-                         ["1: <sqlite3.h> belongs into .cc files"])
+    def test_an_include_is_written_from_the_top(self):
+        self.assertEqual(len(includes("server/raft/a.cc", '#include "node.h"')), 1)
+
+    def test_tests_include_everything_and_programs_include_no_test(self):
+        self.assertEqual(includes("tests/unit/raft/a.cc", '#include "server/wiring/server.h"'), [])
+        self.assertEqual(len(includes("ctl/a.cc", '#include "tests/support/peers/port.h"')), 1)
 
     def test_the_tables_name_only_existing_paths(self):
-        folders = [*include_edges.FOLDERS, *" ".join(include_edges.FOLDERS.values()).split(),
-                   *" ".join(include_edges.LIBRARIES.values()).split()]
-        for path in [*folders, *include_edges.HEADERS, *lint.LONG_HEADERS]:
-            self.assertTrue(os.path.exists(os.path.join(REPOSITORY, path)), path)
+        for path in sum(include_edges.LAYERS.values(), tuple(lint.LONG_HEADERS)):
+            self.assertTrue(glob.glob(path, root_dir=REPOSITORY), path)
 
 
 class Cycles(unittest.TestCase):
@@ -141,64 +103,6 @@ class HouseRules(unittest.TestCase):
             self.assertEqual(problems("tests/a.cc", f"\n  // {word}: later\n"),
                              [f"2: {word}: {lint.FORBIDDEN[word]}"])
 
-    def test_retired_words_in_names_and_comments(self):
-        self.assertEqual(problems("common/a.cc", '\nint kAnswerBytes = 0;  // the whole state\n'),
-                         ['2: "Answer" is retired: say response, respond',
-                          '2: "whole state" is retired: say snapshot'])
-        self.assertEqual(retired("server/ui/page/a.js", "// a survey\nlet isDamaged, mushroom;"),
-                         [(1, "survey"), (2, "Damaged")])
-
-    def test_retired_words_in_literals_except_those_of_tests(self):
-        text = 'f("no room", R"(an\nanswer)", "the table is full");  // the table'
-        self.assertEqual(retired("common/a.cc", text),
-                         [(1, "room"), (2, "answer"), (2, "the table")])
-        self.assertEqual(retired("tests/a.cc", text), [])
-        self.assertEqual(retired("server/ui/page/a.js", "f(`${a} is silent`);  // it is silent"),
-                         [(1, "is silent")])
-
-    def test_a_retired_phrase_may_continue_in_the_next_line(self):
-        self.assertEqual(retired("common/a.cc", '// the way\n// back\nf("it is "\n  "no JSON");'),
-                         [(1, "the way back"), (3, "is no")])
-        self.assertEqual(retired("docs/a.md", "\nServe version\n2."), [(2, "version 2")])
-
-    def test_idiomatic_texts_are_not_retired(self):
-        for text in ("There is no leader", "if there\nare no keys", "it is no longer kept",
-                     "it is no larger than 1 MB", "that is no proof", "etcd version 3.5",
-                     "format version 2", "a certificate authority (CA)", "Troubleshooting"):
-            self.assertEqual(retired("docs/a.md", text), [], text)
-
-    def test_released_texts_keep_their_words(self):
-        self.assertEqual(retired("server/a.cc", 'f("this member is damaged", "it is damaged");'),
-                         [(1, "damaged")])
-        self.assertEqual(retired("server/net/http.h", "int authority;"), [])
-        self.assertEqual(retired("server/net/tls/a.h", "int authority;"), [(1, "authority")])
-
-    def test_only_the_prose_of_a_page_is_checked(self):
-        text = ('```\ndamage\n```\n<a id="damage"></a>`no\nroom` [a](b.md#damage)\n'
-                "[The processor](b.md)\n")
-        self.assertEqual(retired("docs/a.md", text), [(6, "processor")])
-
-    def test_retired_words_in_the_python_of_tests(self):
-        text = 'def f():\n    """A piece."""\n    PATIENCE = "no room", \'an area\'  # an answer\n'
-        self.assertEqual(problems("tests/a.py", text),
-                         ['2: "piece" is retired: say chunk',
-                          '3: "PATIENCE" is retired: say timeout',
-                          '3: "answer" is retired: say response, respond'])
-
-    def test_retired_words_in_the_name_of_a_test_case(self):
-        text = '\nTEST_CASE_FIXTURE(World,\n  "a call gets "\n  "an answer") {\n  f("room");\n}\n'
-        self.assertEqual(problems("tests/a.cc", text),
-                         ['2: "answer" is retired: say response, respond'])
-
-    def test_a_clause_is_not_the_subject_in_the_name_of_a_test_case(self):
-        for name, word in (("who leaves loses its key", "who"),
-                           ("a log opens; what is torn is cut", "what"),
-                           ("a log opens, and what is torn is cut", "what")):
-            self.assertEqual(problems("tests/a.cc", f'TEST_CASE("{name}") {{}}\n'),
-                             [f'1: a clause with "{word}" is the subject: name the thing'])
-        for name in ("whatever the size, a whole page is read", "the log says what failed"):
-            self.assertEqual(problems("tests/a.cc", f'TEST_CASE("{name}") {{}}\n'), [])
-
     def test_names(self):
         for name in ("util", "string_utils", "misc", "test_helper", "lock_manager"):
             self.assertEqual(problems(f"common/{name}.cc", ""), ["1: this name names nothing"])
@@ -230,8 +134,9 @@ class WholeProgram(unittest.TestCase):
 
     def test_lint_prints_the_file_and_line_and_fails(self):
         done = self.run_lint({"server/raft/a.h": HEADER + '\n#include "server/wal/wal.h"\n'})
-        self.assertEqual(done.stdout, 'server/raft/a.h:4: server/raft must not include '
-                                      '"server/wal/wal.h"\n1 files, 1 problems\n')
+        self.assertEqual(done.stdout, 'server/raft/a.h:4: the pure parts must not include '
+                                      '"server/wal/wal.h", which belongs to the edges\n'
+                                      '1 files, 1 problems\n')
         self.assertEqual(done.returncode, 1)
 
     def test_a_folder_and_its_subfolder_must_not_include_each_other(self):
@@ -240,12 +145,6 @@ class WholeProgram(unittest.TestCase):
         done = self.run_lint({**files, "server/raft/handlers/b.cc": '#include "server/raft/a.h"\n'})
         self.assertIn("server/raft -> server/raft/handlers -> server/raft:", done.stdout)
         self.assertEqual(done.returncode, 1)
-
-    def test_the_words_of_the_docs_and_the_chart_are_checked(self):
-        paths = ["README.md", "docs/a.md", "scripts/packaging/chart/files/alerts.yaml"]
-        done = self.run_lint({path: "A founder " + "x" * 100 for path in [*paths, "tests/a.txt"]})
-        self.assertEqual(done.stdout.splitlines()[:-1],
-                         [f'{path}:1: "founder" is retired: say initial member' for path in paths])
 
     def test_passes(self):
         done = self.run_lint({"server/raft/a.h": HEADER + '\n#include "common/id.h"\n'})

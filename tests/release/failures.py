@@ -98,14 +98,20 @@ def _repeated(rerun: Rerun, tests: Sequence[str]) -> dict[str, list[str]]:
     return failures
 
 
+def single_run(outcomes: Mapping[str, Outcome]) -> Findings:
+    """Takes each failed case for a difference."""
+    failed = {name: details for name, (_, details) in _named(outcomes).items()}
+    skipped = {test: each.skip_reason for test, each in outcomes.items() if each.skip_reason}
+    return Findings(f"{len(outcomes)} run", failed, skipped=skipped, wholes=outcomes.keys())
+
+
 def compare_runs(first: Mapping[str, Outcome], accepted: Set[str], again: Rerun,
                  with_old: Rerun) -> Findings:
     """Repeats each failed test with both releases. A case differs if only today's programs fail it
     again, or if they always fail it and the old ones do not."""
     failed = _named(first)
-    findings = Findings(f"{len(first)} run", wholes=first.keys())
+    findings = single_run(first)
     accepted = accepted - findings.wholes
-    findings.skipped = {test: each.skip_reason for test, each in first.items() if each.skip_reason}
     findings.differences = {name: failed.pop(name)[1] for name in sorted(accepted & failed.keys())}
     tests = sorted({test for test, _ in failed.values()})
     new, old = _repeated(again, tests), _repeated(with_old, tests)

@@ -3,9 +3,6 @@
 from collections.abc import Mapping, Set
 from dataclasses import dataclass, field
 
-# Begins the reason for a difference that an old test sees only with some timings.
-SOMETIMES = "sometimes: "
-
 
 @dataclass
 class Findings:
@@ -17,13 +14,13 @@ class Findings:
     skipped: dict[str, str] = field(default_factory=dict)  # with the reason
     flaky: dict[str, str] = field(default_factory=dict)  # failures that prove no difference
     left_out: Set[str] = frozenset()  # by the user's choice
-    wholes: Set[str] = frozenset()  # tests and pages; an entry must name one of their cases
+    wholes: Set[str] = frozenset()  # pages; an entry must name one of their lines
     has_run: bool = True
 
 
 @dataclass
 class Judgement:
-    result: str  # "passed", "failed" or "skipped"
+    result: str  # "passed", "failed", "skipped" or "report"
     summary: str
     lines: list[str]
     skip_count: int = 0  # of the single items, if the part has run
@@ -42,7 +39,7 @@ def missing(old: Set[str], new: Set[str], what: str) -> Findings:
 
 
 def _is_among(name: str, subjects: Set[str]) -> bool:
-    """The name of a test's case begins with the name of the test."""
+    """The name of a page's step begins with the name of the page."""
     return any(name == subject or name.startswith(subject + " ") for subject in subjects)
 
 
@@ -65,11 +62,10 @@ def judge(findings: Findings, accepted: Mapping[str, str]) -> Judgement:
         "DIFFERENT": {name: details for name, details in findings.differences.items()
                       if name not in known},
         "STALE": {name: "no longer differs; remove it from tests/release/previous.py"
-                  for name, reason in accepted.items()
-                  if name not in findings.differences and not _is_among(name, unknown)
-                  and not reason.startswith(SOMETIMES)},
-        "TOO WIDE": dict.fromkeys(too_wide, "would hide other differences; name one case or one "
-                                            "line in tests/release/previous.py"),
+                  for name in accepted
+                  if name not in findings.differences and not _is_among(name, unknown)},
+        "TOO WIDE": dict.fromkeys(too_wide, "would hide other differences; name one line in "
+                                            "tests/release/previous.py"),
     }
     has_failed = groups["DIFFERENT"] or groups["STALE"] or too_wide
     counts = [f"{len(group)} {label.lower()}" for label, group in groups.items() if group]
@@ -78,3 +74,9 @@ def judge(findings: Findings, accepted: Mapping[str, str]) -> Judgement:
                      [_line(label, *item) for label, group in groups.items()
                       for item in group.items()],
                      len(findings.skipped))
+
+
+def report(findings: Findings) -> Judgement:
+    """Shows the differences to a person, who judges them."""
+    judged = judge(findings, {})
+    return Judgement("report", judged.summary, judged.lines)

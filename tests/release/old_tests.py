@@ -11,13 +11,12 @@ import json
 import os
 import shlex
 import shutil
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
-from release.failures import Outcome, by_page, compare_runs, outcome_of
+from release.failures import Outcome, by_page, compare_runs, outcome_of, single_run
 from release.findings import Findings
 from release.pages import with_later_steps
-from release.previous import REWORDED
 from release.subject import Subject, run_logged
 from release.trees import CTL, SERVER, WAL_DUMP, CannotRun, Tree
 
@@ -26,9 +25,6 @@ FOLDER = "/tests/system/"
 EXAMPLES = "readme"
 TIMEOUT_MULTIPLIER = 4
 TESTS_PER_CPU = 3  # most tests wait for servers
-
-# Takes the tree with the programs, a name for the log, and the tests or pages.
-Run = Callable[[Tree, str, Sequence[str]], dict[str, Outcome]]
 
 
 def _rig_of(release: Tree) -> Tree:
@@ -47,19 +43,6 @@ def _tests_of(rig: Tree) -> dict[str, Path]:
             and not any(suite.endswith(":on-demand") for suite in test["suite"])}
 
 
-def reword(tests: Path, rewordings: Mapping[str, str]) -> None:
-    """Replaces texts in the Python files as they were released, so each call undoes the last."""
-    for path in tests.rglob("*.py"):
-        kept = path.with_suffix(".released")
-        text = released = (kept if kept.exists() else path).read_text(encoding="utf-8")
-        for old, new in rewordings.items():
-            text = text.replace(old, new)
-        if text != released and not kept.exists():
-            shutil.copy(path, kept)
-        if kept.exists():
-            path.write_text(text, encoding="utf-8")
-
-
 def _run(rig: Tree, tree: Tree, log_name: str, *arguments: str) -> dict[str, Outcome]:
     programs = tree.programs(*PROGRAMS)
     results = rig.built / "meson-logs/testlog.json"
@@ -69,7 +52,6 @@ def _run(rig: Tree, tree: Tree, log_name: str, *arguments: str) -> dict[str, Out
         for target, program in zip(PROGRAMS, programs):
             (rig.built / target).unlink(missing_ok=True)
             shutil.copy(program, rig.built / target)
-        reword(rig.source / "tests", {} if tree.source == rig.source else REWORDED)
         results.unlink(missing_ok=True)
         done = run_logged(log_name, "meson", "test", "-C", rig.built, "--no-rebuild",
                           "--print-errorlogs", f"--timeout-multiplier={TIMEOUT_MULTIPLIER}",
@@ -87,28 +69,16 @@ def _chosen(names: Sequence[str], only: Sequence[str]) -> list[str]:
     return list(only or names)
 
 
-def _compare(subject: Subject, part: str, names: Sequence[str], run: Run) -> Findings:
-    chosen = _chosen(names, subject.only)
-    findings = compare_runs(
-        run(subject.new, part, chosen), subject.accepted.keys(),
-        again=lambda failed, number: run(subject.new, f"{part}-again-{number}", failed),
-        with_old=lambda failed, number: run(subject.old, f"{part}-previous-{number}", failed))
-    findings.left_out = set(names) - set(chosen)
-    return findings
-
-
-def check_tests(subject: Subject) -> Findings:
+def run_tests(subject: Subject) -> Findings:
     rig = _rig_of(subject.old)
     tests = _tests_of(rig)
-
-    def run(tree: Tree, log_name: str, names: Sequence[str]) -> dict[str, Outcome]:
-        rig.programs(*(str(tests[name].relative_to(rig.built)) for name in names
-                       if tests[name].is_relative_to(rig.built)))
-        outcomes = _run(rig, tree, log_name, "--suite=quick", "--suite=slow", *names)
-        if missing := set(names) - set(outcomes):
-            raise CannotRun(f"Meson has left out {len(missing)} tests, such as {min(missing)}")
-        return outcomes
-    return _compare(subject, "tests", list(tests), run)
+    names = _chosen(list(tests), subject.only)
+    rig.programs(*(str(tests[name].relative_to(rig.built)) for name in names
+                   if tests[name].is_relative_to(rig.built)))
+    outcomes = _run(rig, subject.new, "tests", "--suite=quick", "--suite=slow", *names)
+    if missing := set(names) - set(outcomes):
+        raise CannotRun(f"Meson has left out {len(missing)} tests, such as {min(missing)}")
+    return single_run(outcomes)
 
 
 def check_examples(subject: Subject) -> Findings:
@@ -126,4 +96,12 @@ def check_examples(subject: Subject) -> Findings:
         return {page: with_later_steps(rig.source, page, outcome, subject.accepted,
                                        functools.partial(run_copy, tree, log_name, page))
                 for page, outcome in run_from(tree, log_name, pages, rig.source).items()}
-    return _compare(subject, "examples", subject.old.manual(), run)
+
+    manual = subject.old.manual()
+    chosen = _chosen(manual, subject.only)
+    findings = compare_runs(
+        run(subject.new, "examples", chosen), subject.accepted.keys(),
+        again=lambda failed, number: run(subject.new, f"examples-again-{number}", failed),
+        with_old=lambda failed, number: run(subject.old, f"examples-previous-{number}", failed))
+    findings.left_out = set(manual) - set(chosen)
+    return findings

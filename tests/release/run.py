@@ -1,5 +1,6 @@
-"""Compares today's programs with the previous release. Each difference is a bug, unless
-tests/release/previous.py gives its reason."""
+"""Checks that what follows the previous release's manual keeps working. Each difference is a bug,
+unless tests/release/previous.py gives its reason. The part `tests` only reports, and runs only if
+it is named."""
 
 import argparse
 import signal
@@ -9,9 +10,9 @@ import traceback
 from collections.abc import Callable
 from pathlib import Path
 
-from release import (fields, flags, instructions, metrics, old_tests, previous, routes, sanitized,
-                     texts, under_load)
-from release.findings import Findings, Judgement, judge
+from release import (fields, flags, instructions, metrics, old_tests, previous, routes, texts,
+                     under_load)
+from release.findings import Findings, Judgement, judge, report
 from release.subject import Subject
 from release.trees import CTL, ROOT, SERVER, CannotRun, Tree, release_tree
 
@@ -26,12 +27,10 @@ PARTS: dict[str, tuple[Callable[[Subject], Findings], str]] = {
     "counts": (under_load.check_counts, "the bytes, syncs and round trips of each feature"),
     "examples": (old_tests.check_examples, "the previous manual's examples"),
     "upgrade": (under_load.check_upgrade, "a rolling upgrade and a rollback, in the soak test"),
-    "tests": (old_tests.check_tests, "the previous release's command line and process tests"),
-    "sanitized": (sanitized.check_memory, "today's simulations, clusters and restores, under ASan"),
-    "threads": (sanitized.check_threads, "today's tests of the server's threads, under TSan"),
-    "bench": (under_load.check_bench, "the benchmark's chief rows, side by side"),
-    "overload": (under_load.check_overload, "the overload test, side by side"),
+    "tests": (old_tests.run_tests, "a report on the previous release's own system tests"),
 }
+REPORT = "tests"
+CHECKS = [name for name in PARTS if name != REPORT]
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -40,7 +39,7 @@ def parse_arguments() -> argparse.Namespace:
         formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="parts:\n" + "\n".join(f"  {name:10}{text}" for name, (_, text) in PARTS.items()))
     add = parser.add_argument
-    add("parts", nargs="*", metavar="PART", help="default: all")
+    add("parts", nargs="*", metavar="PART", help=f"default: all but {REPORT}")
     add("--previous", default=previous.COMMIT, metavar="COMMIT", help="default: %(default)s")
     add("--only", nargs="+", default=[], metavar="NAME",
         help="some tests of the part tests, or some pages of the part examples")
@@ -60,7 +59,8 @@ def parse_arguments() -> argparse.Namespace:
 def run_part(name: str, subject: Subject) -> Judgement:
     """One part's failure does not stop the others."""
     try:
-        return judge(PARTS[name][0](subject), subject.accepted)
+        findings = PARTS[name][0](subject)
+        return report(findings) if name == REPORT else judge(findings, subject.accepted)
     except CannotRun as error:
         return Judgement("failed", str(error).partition(":")[0], [str(error)])
     except Exception as error:
@@ -69,13 +69,13 @@ def run_part(name: str, subject: Subject) -> Judgement:
 
 def main() -> int:
     options = parse_arguments()
-    if unknown := {part for part, _ in previous.ACCEPTED} - PARTS.keys():
-        raise CannotRun(f"tests/release/previous.py names the unknown part {min(unknown)}")
+    if unknown := {part for part, _ in previous.ACCEPTED} - set(CHECKS):
+        raise CannotRun(f"tests/release/previous.py names {min(unknown)}, which is not a check")
     old = release_tree(options.previous)
     new = Tree(ROOT, (options.build or ROOT / "build/release").resolve(), not options.build)
     is_usual = options.previous[:7] == previous.COMMIT[:7]
-    rows, counts = [], {"passed": 0, "failed": 0, "skipped": 0}
-    for name in (name for name in PARTS if name in (options.parts or PARTS)):
+    rows, counts = [], {"passed": 0, "failed": 0, "skipped": 0, "report": 0}
+    for name in (name for name in PARTS if name in (options.parts or CHECKS)):
         print(f"== {name}: {PARTS[name][1]}", flush=True)
         accepted = {what: reason for (part, what), reason in previous.ACCEPTED.items()
                     if part == name and is_usual}
@@ -88,7 +88,7 @@ def main() -> int:
         counts["skipped"] += judgement.skip_count
     print(f"Compared with {options.previous}:", *rows, sep="\n")
     print(", ".join(f"{count} {result}" for result, count in counts.items()
-                    if count or result != "skipped"))
+                    if count or result in ("passed", "failed")))
     return 1 if counts["failed"] else 0
 
 

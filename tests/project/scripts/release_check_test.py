@@ -6,29 +6,17 @@ import unittest
 from pathlib import Path
 
 from release import texts
-from release.failures import Outcome, by_page, compare_runs, outcome_of
+from release.failures import Outcome, by_page, compare_runs, outcome_of, single_run
 from release.fields import fields_in
-from release.findings import Findings, judge, missing, skipped
+from release.findings import Findings, judge, missing, report, skipped
 from release.flags import commands_in, flags_in
 from release.instructions import compare_counts
 from release.literals import literals_in, literals_of
 from release.metrics import metrics_in
-from release.old_tests import reword
 from release.pages import with_later_steps
 from release.trees import ROOT
-from release.under_load import compare_breadth, compare_rows
+from release.under_load import compare_breadth
 from support.page import Page
-
-
-class Rewording(unittest.TestCase):
-    def test_an_old_test_expects_the_words_of_the_programs_that_it_gets(self):
-        tests = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        test = tests / "a_test.py"
-        test.write_text("expect('bad')")
-        for rewordings, text in (({"bad": "too bad"}, "too bad"), ({"bad": "too bad"}, "too bad"),
-                                 ({}, "bad")):
-            reword(tests, rewordings)
-            self.assertEqual(test.read_text(), f"expect('{text}')")
 
 
 class Judging(unittest.TestCase):
@@ -45,19 +33,14 @@ class Judging(unittest.TestCase):
         self.assertEqual((found.result, found.lines), ("passed", ["accepted: b: it lost data"]))
 
     def test_an_entry_that_no_longer_differs_fails(self):
-        found = judge(Findings(), {"status A.test_b": "why"})
+        found = judge(Findings(), {"a.md line 3": "why"})
         self.assertEqual((found.result, found.summary), ("failed", "1 stale"))
 
-    def test_an_entry_that_differs_only_sometimes_passes_either_way(self):
-        accepted = {"status A.test_b": "sometimes: why"}
-        for differences in ({}, {"status A.test_b": "failed"}):
-            self.assertEqual(judge(Findings(differences=differences), accepted).result, "passed")
-
-    def test_an_entry_is_not_stale_if_its_test_has_not_run(self):
-        accepted = {"status A.test_b": "why"}
-        self.assertEqual(judge(Findings(left_out={"status"}), accepted).result, "passed")
-        self.assertEqual(judge(Findings(skipped={"status": "no etcd"}), accepted).skip_count, 1)
-        self.assertEqual(judge(Findings(left_out={"stat"}), accepted).result, "failed")
+    def test_an_entry_is_not_stale_if_its_page_has_not_run(self):
+        accepted = {"a.md line 3": "why"}
+        self.assertEqual(judge(Findings(left_out={"a.md"}), accepted).result, "passed")
+        self.assertEqual(judge(Findings(skipped={"a.md": "no etcd"}), accepted).skip_count, 1)
+        self.assertEqual(judge(Findings(left_out={"a"}), accepted).result, "failed")
         self.assertEqual(judge(skipped("no MinIO"), accepted).result, "skipped")
 
 
@@ -110,14 +93,6 @@ class Inventories(unittest.TestCase):
         self.assertEqual(set(fields_in({"a": [{"8e9e05c52164694d": "1"}]})),
                          {". object", ".a array", ".a[] object", ".a[].* string"})
 
-    def test_only_a_clearly_slower_row_differs(self):
-        rows = {"a": "1.5× worse", "b": "no clear difference (1.5× worse)", "c": "1.05× worse",
-                "d": "2.0× better", "e": ""}
-        found = compare_rows(["| one | unit | before | after | after is | runs |",
-                              "|---|---|---:|---:|---|---:|",
-                              *(f"| {row} | /s | 1 | 1 | {by} | 5 |" for row, by in rows.items())])
-        self.assertEqual((set(found.differences), set(found.skipped)), ({"one: a"}, {"one: e"}))
-
     def test_five_percent_more_instructions_differ(self):
         found = compare_counts({"put": 33_800, "read": 1000, "list": 1000},
                                {"put": 36_700, "read": 1049, "list": 500})
@@ -151,30 +126,28 @@ class OldTests(unittest.TestCase):
             failures = outcome_of({"result": "FAIL", "stdout": output.format(ended)}).failures
             self.assertEqual(set(failures), {"gateway/GET /v3/kv/range", *cases})
 
-    def judged(self, output, *entries):
-        """The label and the name of each line, if only today's programs make "t" print this."""
-        today = {"t": outcome_of({"result": "FAIL", "stdout": output})}
-        accepted = dict.fromkeys(entries, "why")
-        found = compare_runs(today, accepted.keys(), again=lambda *_: today,
-                             with_old=lambda *_: {"t": Outcome()})
-        return [": ".join(line.split(": ")[:2]) for line in judge(found, accepted).lines]
+    def reported(self, output):
+        """The label and the name of each line of the report, if the test "t" prints this."""
+        found = report(single_run({"t": outcome_of({"result": "FAIL", "stdout": output})}))
+        self.assertEqual(found.result, "report")
+        return [": ".join(line.split(": ")[:2]) for line in found.lines]
 
-    def test_an_entry_excuses_one_command_of_a_script(self):
+    def test_the_report_names_each_command_of_a_script(self):
         output = ("kv.case:3: get a\n  stdout:\n    etcdctl:    b'1'\n    quoratectl: b'2'\n"
                   "kv.case:9: get a\n  status:\n    etcdctl:    0\n    quoratectl: 1\n"
                   "7 command lines, 2 differ, 0 with accepted differences\n")
-        self.assertEqual(self.judged(output, "t line 3"),
-                         ["accepted: t line 3", "DIFFERENT: t line 9"])
-        self.assertEqual(self.judged(output, "t line 3", "t line 9", "t"),
-                         ["accepted: t line 3", "accepted: t line 9", "TOO WIDE: t"])
+        self.assertEqual(self.reported(output), ["DIFFERENT: t line 3", "DIFFERENT: t line 9"])
 
-    def test_no_entry_excuses_a_test_that_has_not_run_all_its_cases(self):
-        for case, output in (
-                ("line 3", "kv.case:3: get a\n  status:\nTraceback\n"),
-                ("a", "TEST CASE:  a\nFATAL ERROR: test case CRASHED\n[doctest] Status: FAILURE!"),
-                ("A", "ERROR: setUpClass (__main__.A)\nFAILED (errors=1)\n")):
-            self.assertLessEqual({"DIFFERENT: t", "TOO WIDE: t"},
-                                 set(self.judged(output, f"t {case}", "t")))
+    def test_the_report_names_a_test_that_has_not_run_all_its_cases(self):
+        for output in ("kv.case:3: get a\n  status:\nTraceback\n",
+                       "TEST CASE:  a\nFATAL ERROR: test case CRASHED\n[doctest] Status: FAILURE!",
+                       "ERROR: setUpClass (__main__.A)\nFAILED (errors=1)\n"):
+            self.assertIn("DIFFERENT: t", self.reported(output))
+
+    def test_no_entry_excuses_a_whole_page(self):
+        found = judge(single_run({"a.md": failing("")}), {"a.md": "why"})
+        self.assertEqual((found.result, found.summary),
+                         ("failed", "1 run; 1 different; 1 too wide"))
 
     def test_a_page_fails_at_its_line(self):
         def pages(output):

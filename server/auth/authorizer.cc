@@ -11,7 +11,8 @@
 namespace quorate::auth {
 namespace {
 
-enum class Needs : std::uint8_t { nothing, user, root };
+// `name` is any name in a token or a certificate, and `user` is one that the store knows.
+enum class Needs : std::uint8_t { nothing, name, user, root };
 
 // These are etcd 3.7's rules. 3.4 left most of these actions open (CVE-2026-33413).
 Needs needs_of(Action action) {
@@ -21,6 +22,7 @@ Needs needs_of(Action action) {
     case Action::show_status:
     case Action::list_members:
     case Action::list_alarms:
+      return Needs::name;
     case Action::grant_lease:
     case Action::revoke_lease:
       return Needs::user;
@@ -106,6 +108,9 @@ Status Authorizer::may(const Identity& who, Action action) const {
   switch (needs_of(action)) {
     case Needs::nothing:
       return {};
+    case Needs::name:
+      if (store_.is_enabled() && who.is_nobody()) return etcd_error::kUserEmpty();
+      return {};
     case Needs::user:
       return check_user(who);
     case Needs::root:
@@ -114,10 +119,15 @@ Status Authorizer::may(const Identity& who, Action action) const {
   return check_root(who);
 }
 
-// As in etcd, any user that a token or certificate names passes, even one unknown to the store.
+// A certificate outlives its user. etcd does not look the name up, so applying an entry must not
+// call this.
 Status Authorizer::check_user(const Identity& who) const {
-  if (store_.is_enabled() && who.is_nobody()) return etcd_error::kUserEmpty();
-  return {};
+  if (!store_.is_enabled()) return {};
+  if (who.is_nobody()) return etcd_error::kUserEmpty();
+  if (store_.find_user(who.username) != nullptr) return {};
+  // Only a login has an old revision. After this error, its client tries to log in again.
+  if (who.revision < store_.revision()) return etcd_error::kInvalidToken();
+  return etcd_error::kPermissionDenied();
 }
 
 // An old revision does not matter here: root must be able to act while users change, and etcd

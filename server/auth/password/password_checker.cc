@@ -24,6 +24,8 @@ PasswordChecker::PasswordChecker(const Options& options, SecretSource& secrets, 
 void PasswordChecker::check(std::string username, std::string stored_hash, std::string password,
                             Checked done) {
   thread_checker_.check();
+  // A script creates such a user if its variable is unset. The name alone must not log in.
+  if (password.empty()) return done(false);
   Key key{std::move(username), cache_.digest(stored_hash, password)};
   if (cache_.knows(key.username, key.digest)) {
     wipe(password);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/wire.h"
+#include "server/auth/errors.h"
 #include "server/v3/large/long_text.h"
 #include "server/v3/rpc/caller.h"
 #include "server/v3/rpc/request.h"
@@ -73,12 +74,26 @@ void respond_with_time_to_live(Services& services, const CallPtr& call,
   });
 }
 
-}  // namespace
-
-void lease_grant(Services& services, const CallPtr& call, std::string_view message) {
-  etcdserverpb::LeaseGrantRequest request;
+// The user that a certificate names may be newer than this member's state, so a denial counts only
+// after a read index.
+template <class Request>
+void propose_if_permitted(Services& services, const CallPtr& call, auth::Action action,
+                          std::string_view message,
+                          void (*go_on)(Services&, const CallPtr&, Request)) {
+  Request request;
   if (!parse_or_fail(message, *call, request)) return;
-  if (!permit(services, *call, auth::Action::grant_lease)) return;
+  const Status permitted = check_caller(
+      services, *call, [&](const auto& may, const auto& who) { return may.may(who, action); });
+  if (permitted) return go_on(services, call, std::move(request));
+  if (permitted.error() != etcd_error::kPermissionDenied()) return call->fail(permitted.error());
+  services.replica.reads().confirm([&services, call, action, request, go_on](Status status) {
+    if (!status) return call->fail(status.error());
+    if (call->is_open() && permit(services, *call, action)) go_on(services, call, request);
+  });
+}
+
+void propose_grant(Services& services, const CallPtr& call,
+                   etcdserverpb::LeaseGrantRequest request) {
   if (request.id() == 0) request.set_id(services.replica.leases().unused_id().value());
   const std::string wire = request.SerializeAsString();
   propose(services, call, std::move(request), wire,
@@ -93,17 +108,26 @@ void lease_grant(Services& services, const CallPtr& call, std::string_view messa
           });
 }
 
-void lease_revoke(Services& services, const CallPtr& call, std::string_view message) {
-  etcdserverpb::LeaseRevokeRequest request;
-  if (!parse_or_fail(message, *call, request)) return;
-  if (!permit(services, *call, auth::Action::revoke_lease)) return;
-  propose(services, call, std::move(request), message,
+void propose_revocation(Services& services, const CallPtr& call,
+                        etcdserverpb::LeaseRevokeRequest request) {
+  const std::string wire = request.SerializeAsString();
+  propose(services, call, std::move(request), wire,
           [&services, call](const Command&, Result<Applied> applied) {
             if (!applied) return call->fail(applied.error());
             etcdserverpb::LeaseRevokeResponse response;
             fill_header(services.header_at(applied->revision), *response.mutable_header());
             call->send(Reply{response});
           });
+}
+
+}  // namespace
+
+void lease_grant(Services& services, const CallPtr& call, std::string_view message) {
+  propose_if_permitted(services, call, auth::Action::grant_lease, message, propose_grant);
+}
+
+void lease_revoke(Services& services, const CallPtr& call, std::string_view message) {
+  propose_if_permitted(services, call, auth::Action::revoke_lease, message, propose_revocation);
 }
 
 void lease_time_to_live(Services& services, const CallPtr& call, std::string_view message) {

@@ -523,6 +523,8 @@ WRONG_RESULTS = [
     Accepted("auth/Auth/UserChangePassword name=np*", "*",
              "etcd reports success, although a user without a password cannot get one",
              when_etcd={"grpc-status": "0"}, when_quorate={"grpc-status": "9"}),
+    Accepted("auth/login of unset with ''", "*", "an empty password would admit anybody",
+             when_etcd={"grpc-status": "0"}, when_quorate={"grpc-status": "3"}),
 ]
 
 # ---- Texts for people

@@ -71,7 +71,8 @@ class UserAdd final : public ClientCommand {
     if (!has_no_password_) {
       const auto usable = check_empty_password(
           request.name(), request.password(),
-          "anybody can log in as this user. With `--no-password`, only a certificate can",
+          "Quorate lets nobody log in with it, but etcd lets anybody. For a user that logs in by "
+          "certificate, use `--no-password`",
           context.err());
       if (!usable) return usable;
       if (auto checked = check_tls_for_new_password(context); !checked) return checked;

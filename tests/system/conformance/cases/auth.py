@@ -50,7 +50,8 @@ def users():
     yield user_add("root")
     yield user_add("")
     yield user_add("u")
-    yield user_add("other", "")
+    yield user_add("other")
+    yield user_add("unset", "")
     yield user_add("np", "", options={"no_password": True})
     yield user_add("gone")
     yield user_add("gone")
@@ -127,7 +128,8 @@ def logins():
     yield Login("np", "pw")
     yield Login("root", "pw")
     yield Login("u", "pw")
-    yield Login("other", "")
+    yield Login("other", "pw")
+    yield Login("unset", "")
 
 
 def of_keys():

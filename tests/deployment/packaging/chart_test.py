@@ -453,6 +453,27 @@ class Chart(unittest.TestCase):
                              "serviceAccount": {"annotations": {"role": "a"}}},
                             "networkPolicy.enabled=true", "serviceAccount.create=true")
 
+    def test_the_notes_say_that_the_policy_adds_to_those_of_cilium_and_calico(self):
+        """`helm template` omits the notes, so a copy of the chart has them in an object."""
+        chart = Path(self.enterContext(tempfile.TemporaryDirectory()), "chart")
+        shutil.copytree(CHART, chart)
+        text = (CHART / "templates/NOTES.txt").read_text()
+        (chart / "templates/notes.yaml").write_text(
+            '{{- define "notes" }}' + text + "{{ end }}\nkind: Notes\nmetadata: {name: all}\n"
+            'text: {{ include "notes" . | toJson }}\n')
+
+        def notes(kind, **policy):
+            return self.render({"networkPolicy": policy}, chart,
+                               [f"--api-versions={kind}"])["Notes/all"]["text"]
+        cilium = "cilium.io/v2/CiliumNetworkPolicy"
+        for kind, plugin in ((cilium, "Cilium"),
+                             ("projectcalico.org/v3/NetworkPolicy", "Calico"),
+                             ("crd.projectcalico.org/v1/GlobalNetworkPolicy", "Calico")):
+            self.assertRegex(notes(kind), f"policies of {plugin}\\. .*networkPolicy.allowExternal")
+        for text in (notes("example.test/v1/NetworkPolicy"), notes(cilium, enabled=False),
+                     notes(cilium, allowExternal=False)):
+            self.assertNotIn("allowExternal", text)
+
     def test_the_network_policy_is_the_default_and_admits_further_listeners(self):
         name = "NetworkPolicy/shop-quorate"
         self.assertEqual(self.render({})[name],

@@ -21,6 +21,7 @@ namespace quorate::peer {
 
 inline constexpr char kNotesPath[] = "/quorate/backup-notes";
 inline constexpr char kLinksPath[] = "/quorate/links";
+inline constexpr char kHasNoPeers[] = "this member is a cluster by itself, and serves no peer";
 inline constexpr std::size_t kNoteBytesMax = 64 * 1024;
 
 // Thread: main. The loop, the clock, the listener, the store and the metrics outlive it.
@@ -82,6 +83,8 @@ class Transport final : public replica::PeerPort, private Reports {
   [[nodiscard]] const Misaddressed& misaddressed() const { return misaddressed_; }
   [[nodiscard]] Peer* find(MemberId id);  // null unless `id` is another member
   [[nodiscard]] bool is_removed(MemberId id) const { return members_.is_removed(id); }
+  // True if the member list holds exactly this member. Any sender is then a stranger.
+  [[nodiscard]] bool is_alone() const { return members_.size() == 1 && peers_.empty(); }
   // Notes the URLs of an unknown sender, so that Raft can respond to it. A member that lags may not
   // know of a new member yet.
   void meet(MemberId id, const std::vector<std::string>& urls);

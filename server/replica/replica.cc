@@ -194,6 +194,10 @@ void Replica::flush() {
 void Replica::receive(raft::Message message) {
   thread_checker_.check();
   if (lifecycle_.is_halted()) return;
+  // The only member has no peer, so the sender is a stranger, whatever id it gives.
+  if (state_.members().size() == 1 && state_.members().find(config_.id) != nullptr) {
+    return consensus_.halt_if_from_other_cluster(message);
+  }
   members_.contacts().heard(message.from);
   if (message.type == raft::MessageType::propose) {
     return proposer_.take_forwarded(std::move(message));

@@ -41,8 +41,13 @@ net::ResponderPtr RaftHandlers::open(const net::RequestHead& head, net::Exchange
   if (head.path == "/raft" || head.path == kBatchPath || head.path == "/raft/snapshot") {
     return open_post(head, std::move(exchange));
   }
-  if (is_question(head.path)) {
+  if (is_question(head.path) || head.path == kNotesPath) {
     if (head.method != "POST") return http::open_wrong_method(std::move(exchange), "POST");
+    // Status 403 would tell a member that it was removed.
+    if (transport_.is_alone()) {
+      return open_refusal(std::move(exchange), transport_.context().me, {400, kHasNoPeers});
+    }
+    if (head.path == kNotesPath) return open_note(std::move(exchange), transport_);
     return open_question(head.path, std::move(exchange), transport_);
   }
   if (head.path == kHashPath || head.path == kSumPath) {
@@ -54,10 +59,6 @@ net::ResponderPtr RaftHandlers::open(const net::RequestHead& head, net::Exchange
     }
     return open_hash(std::move(exchange), transport_,
                      head.path == kSumPath ? replica::HashKind::sum : replica::HashKind::etcd);
-  }
-  if (head.path == kNotesPath) {
-    if (head.method != "POST") return http::open_wrong_method(std::move(exchange), "POST");
-    return open_note(std::move(exchange), transport_);
   }
   if (head.path == kLinksPath && transport_.links_responder()) {
     if (head.method != "GET") return http::open_wrong_method(std::move(exchange), "GET");

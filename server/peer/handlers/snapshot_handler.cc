@@ -72,6 +72,12 @@ class SnapshotHandler final : public net::Responder {
       fail(403, "cannot process message from removed member");
       return false;
     }
+    // The replica keeps the message from Raft, but must learn of a leader that has its ids.
+    if (transport_.is_alone()) {
+      context().listener.receive(message_);
+      fail(400, kHasNoPeers);
+      return false;
+    }
     if (raft::is_joint(message_.snapshot->conf)) {
       fail(400, "cannot use the snapshot: " + std::string{raft::kJointRefusal});
       return false;

@@ -122,15 +122,20 @@ void Consensus::gone(MemberId peer) {
   step(raft::PeerGone{peer});
 }
 
-void Consensus::deliver(raft::Message message) {
+void Consensus::halt_if_from_other_cluster(const raft::Message& message) {
   if (is_from_other_cluster(message, node_) && !core_.state.members().is_removed(message.from)) {
-    return core_.lifecycle.halt(
+    core_.lifecycle.halt(
         "this member is a cluster by itself, but member " + to_hex(message.from) +
         " leads a larger one with the same id. Most likely this machine has lost its data, and its "
         "flags have bootstrapped a new cluster (split brain). Writes made here since then are not "
         "in the other cluster. " +
         std::string{kHowToReplaceMember});
   }
+}
+
+void Consensus::deliver(raft::Message message) {
+  halt_if_from_other_cluster(message);
+  if (core_.lifecycle.is_halted()) return;
   if (offers_pins(message) && message.term >= node_.term()) pins_term_ = message.term;
   arrivals_.heard(message);
   const raft::Event event{raft::Received{std::move(message)}};

@@ -31,6 +31,8 @@ class Consensus {
   // An append waits while the disk is behind, until take_held_appends() finds that it may go on.
   void receive(raft::Message message);
   void take_held_appends();
+  // Raft does not see the message.
+  void halt_if_from_other_cluster(const raft::Message& message);
   void gone(MemberId peer);  // see raft::PeerGone
   // False if Raft has dropped the proposals.
   [[nodiscard]] bool propose(std::vector<raft::Proposal> proposals);

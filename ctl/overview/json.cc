@@ -92,6 +92,8 @@ std::vector<json::Object> busiest_json(std::string_view what,
     list.back().add("reads_per_second", use.reads).add("writes_per_second", use.writes);
     if (what != "client") continue;
     list.back().add("watches", use.watches).add("connections", use.connections);
+    list.back().add("read_bytes_per_second", use.read_bytes);
+    list.back().add("written_bytes_per_second", use.written_bytes);
   }
   return list;
 }

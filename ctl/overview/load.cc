@@ -6,6 +6,7 @@
 #include <functional>
 #include <limits>
 
+#include "common/request_weight.h"
 #include "ctl/overview/metrics_page.h"
 #include "proto/inspect.pb.h"
 
@@ -24,6 +25,8 @@ void add_busiest(const List& list, std::map<std::string, KeyLoad>& names) {
   for (const quoratepb::Busiest& each : list) {
     names[each.name()].reads += each.reads_per_second();
     names[each.name()].writes += each.writes_per_second();
+    names[each.name()].read_bytes += each.read_bytes_per_second();
+    names[each.name()].written_bytes += each.written_bytes_per_second();
   }
 }
 
@@ -47,6 +50,10 @@ std::optional<double> MethodLoad::latency(double share) const {
     lower = bound;
   }
   return std::nullopt;
+}
+
+double KeyLoad::weight() const {
+  return reads + writes + (read_bytes + written_bytes) / kBytesPerRequest;
 }
 
 bool Load::add(const quoratepb::ActivityResponse& before,
@@ -131,24 +138,24 @@ std::vector<std::pair<std::string, MethodLoad>> ranked(
 std::vector<std::pair<std::string, KeyLoad>> ranked(const std::map<std::string, KeyLoad>& names) {
   std::vector<std::pair<std::string, KeyLoad>> list{names.begin(), names.end()};
   std::ranges::stable_sort(list, std::greater{},
-                           [](const auto& each) { return each.second.reads + each.second.writes; });
+                           [](const auto& each) { return each.second.weight(); });
   return list;
 }
 
 std::vector<std::pair<std::string, KeyLoad>> ranked_by_share(
     const std::map<std::string, KeyLoad>& clients) {
   // The sums begin above zero, so that the only watch or connection is not a large share.
-  KeyLoad sum{.reads = 1, .watches = 100, .connections = 100};
+  KeyLoad sum{.watches = 100, .connections = 100};
+  double weight = 1;
   for (const auto& [name, client] : clients) {
-    sum.reads += client.reads;
-    sum.writes += client.writes;
+    weight += client.weight();
     sum.watches += client.watches;
     sum.connections += client.connections;
   }
   auto list = ranked(clients);
-  std::ranges::stable_sort(list, std::greater{}, [&sum](const auto& each) {
+  std::ranges::stable_sort(list, std::greater{}, [&](const auto& each) {
     const KeyLoad& client = each.second;
-    return (client.reads + client.writes) / (sum.reads + sum.writes) +
+    return client.weight() / weight +
            static_cast<double>(client.watches) / static_cast<double>(sum.watches) +
            static_cast<double>(client.connections) / static_cast<double>(sum.connections);
   });

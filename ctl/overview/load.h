@@ -27,8 +27,12 @@ struct MethodLoad {
 struct KeyLoad {
   double reads = 0;  // a second
   double writes = 0;
+  double read_bytes = 0;  // of a client, a second
+  double written_bytes = 0;
   std::uint64_t watches = 0;  // that a client has open
   std::uint64_t connections = 0;
+
+  [[nodiscard]] double weight() const;  // of the requests and the bytes, in requests a second
 };
 
 struct Load {
@@ -54,7 +58,7 @@ struct Load {
     const std::map<std::string, MethodLoad>& methods);
 [[nodiscard]] std::vector<std::pair<std::string, KeyLoad>> ranked(
     const std::map<std::string, KeyLoad>& names);
-// The clients with the largest share of the requests, the watches and the connections first. So a
+// The clients with the largest share of the weight, the watches and the connections first. So a
 // short table has space for a client that leaks, although it makes few requests.
 [[nodiscard]] std::vector<std::pair<std::string, KeyLoad>> ranked_by_share(
     const std::map<std::string, KeyLoad>& clients);

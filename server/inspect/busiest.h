@@ -1,7 +1,7 @@
-// The names with the most requests in the last seconds, in bounded memory.
+// The names with the most load in the last seconds, in bounded memory.
 //
 // This is the summary of Misra and Gries ("Finding repeated elements", 1982). It keeps every name
-// that has more than one in kNamesMax of the requests. Its counts are never too high, and are exact
+// that has more than one in kNamesMax of the load. Its counts are never too high, and are exact
 // while there are no more names than that.
 #pragma once
 
@@ -20,6 +20,23 @@ namespace quorate::inspect {
 
 enum class Use : std::uint8_t { read, write };
 
+struct Load {
+  std::uint64_t reads = 0;
+  std::uint64_t writes = 0;
+  std::uint64_t read_bytes = 0;
+  std::uint64_t written_bytes = 0;
+
+  Load& operator+=(const Load& other);
+  [[nodiscard]] std::uint64_t weight() const;  // in bytes; see common/request_weight.h
+};
+
+// The load of one request. Only a write's request counts as written bytes.
+[[nodiscard]] inline Load load_of(Use use, std::size_t request_bytes = 0,
+                                  std::size_t response_bytes = 0) {
+  if (use == Use::read) return {.reads = 1, .read_bytes = response_bytes};
+  return {.writes = 1, .read_bytes = response_bytes, .written_bytes = request_bytes};
+}
+
 // Thread: main.
 class Busiest {
  public:
@@ -32,19 +49,20 @@ class Busiest {
     std::string name;
     double reads_per_second = 0;
     double writes_per_second = 0;
+    double read_bytes_per_second = 0;
+    double written_bytes_per_second = 0;
   };
 
   explicit Busiest(Clock::Steady now) : previous_{now, {}}, current_{now, {}} {}
 
-  void add(std::string_view name, Use use, Clock::Steady now);
+  void add(std::string_view name, const Load& load, Clock::Steady now);
   // At most `limit` names, the busiest first.
   [[nodiscard]] std::vector<Rate> rates(std::size_t limit, Clock::Steady now);
 
  private:
   struct Counts {
-    std::uint64_t reads = 0;
-    std::uint64_t writes = 0;
-    std::uint64_t weight = 0;  // the requests, less one for each that found the summary full
+    Load load;
+    std::uint64_t weight = 0;  // of the load, less what newcomers to a full summary have taken
   };
   struct Period {
     Clock::Steady begun;

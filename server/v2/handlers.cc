@@ -24,12 +24,12 @@ std::optional<std::string_view> below(std::string_view top, std::string_view pat
 }  // namespace
 
 net::ResponderPtr open_handler(Context& context, const net::RequestHead& head,
-                               net::ExchangePtr exchange) {
+                               net::ExchangePtr exchange, http::CountedCall* counted) {
   if (context.audit != nullptr) {
     exchange = new AuditedExchange{*context.audit, head, std::move(exchange)};
   }
   if (const auto path = below("/v2/keys", head.path)) {
-    return open_keys(context, head, *path, std::move(exchange));
+    return open_keys(context, head, *path, std::move(exchange), counted);
   }
   if (const auto path = below("/v2/members", head.path)) {
     return open_members(context, head, *path, std::move(exchange));

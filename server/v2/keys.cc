@@ -63,13 +63,14 @@ bool has_every_write(const replica::Replica& replica) {
 class KeyCall final : public BodyCall {
  public:
   KeyCall(Context& context, const net::RequestHead& head, std::string_view path,
-          net::ExchangePtr exchange)
+          net::ExchangePtr exchange, http::CountedCall* counted)
       : BodyCall{context, std::move(exchange), may_have_form(head.method) ? kFormBytesMax : 0},
         method_{head.method},
         path_{path},
         query_{head.query},
         has_form_{has_form(head)},
-        credentials_{head, audit()} {
+        credentials_{head, audit()},
+        counted_{counted} {
     describe(reads() ? "get" : (method_ == "DELETE" ? "delete" : "put"));
   }
 
@@ -92,6 +93,7 @@ class KeyCall final : public BodyCall {
   using Ptr = boost::intrusive_ptr<KeyCall>;
 
   void serve(Body body) override {
+    if (counted_ != nullptr) counted_->body_bytes = body.bytes.size();
     auto request = parse_key_request(method_, path_, form_of(body), context().clock.wall());
     if (!request) return respond(context(), exchange(), request.error());
     request_ = *std::move(request);
@@ -126,7 +128,9 @@ class KeyCall final : public BodyCall {
   }
 
   void note_user(const Login& login) {
-    if (login && *login && !(*login)->is_guest()) exchange().holder().set_authenticated();
+    if (!login || !*login || (*login)->is_guest()) return;
+    exchange().holder().set_authenticated((*login)->name());
+    if (counted_ != nullptr) counted_->user = (*login)->name();
   }
 
   [[nodiscard]] bool is_open_to_all() const {
@@ -340,6 +344,7 @@ class KeyCall final : public BodyCall {
   std::string query_;
   Result<bool> has_form_;
   Credentials credentials_;
+  http::CountedCall* counted_;  // lives as long as the exchange; null while nobody asks
   KeyRequest request_;
   boost::intrusive_ptr<KeyWatch> watch_;
   std::unique_ptr<http::ResponseBudget::Place> place_;  // while the response waits for memory
@@ -352,9 +357,9 @@ bool is_known(std::string_view method) {
 }  // namespace
 
 net::ResponderPtr open_keys(Context& context, const net::RequestHead& head, std::string_view path,
-                            net::ExchangePtr exchange) {
+                            net::ExchangePtr exchange, http::CountedCall* counted) {
   if (!is_known(head.method)) return http::open_wrong_method(std::move(exchange), kKeyMethods);
-  return new KeyCall{context, head, path, std::move(exchange)};
+  return new KeyCall{context, head, path, std::move(exchange), counted};
 }
 
 }  // namespace quorate::v2

@@ -31,6 +31,7 @@ v3_lib = static_library(
   'rpc/method_table.cc',
   'rpc/reply.cc',
   'rpc/request_stats.cc',
+  'rpc/v2_activity.cc',
   'rpc/v2_root.cc',
   'rpc/wait_for_capacity.cc',
   'services/auth_login.cc',

@@ -10,6 +10,7 @@
 #include "server/ui/console.h"
 #include "server/v2/guests.h"
 #include "server/v2/handlers.h"
+#include "server/v3/rpc/v2_activity.h"
 #include "server/v3/services/inspect/condition.h"
 #include "server/wiring/notify.h"
 #include "server/wiring/process.h"
@@ -232,7 +233,8 @@ v3::HandlerSources Frontend::handler_sources(backend::Backend& backend, Cluster&
                                         : ui::open_without_gateway(std::move(exchange));
     }
     if (!served.enable_v2) return net::ResponderPtr{};
-    return v2::open_handler(v2_context_, head, std::move(exchange));
+    http::CountedCall* const counted = v3::count_v2_call(services_, head, exchange);
+    return v2::open_handler(v2_context_, head, std::move(exchange), counted);
   };
   return sources;
 }

@@ -137,9 +137,10 @@ class TopCommand final : public v3::ClientCommand {
              .summary = "Show requests, latency and the busiest prefixes and clients, live",
              .description =
                  "Shows the requests that the endpoints serve, their latency, and the busiest\n"
-                 "prefixes and clients. For a client, it counts all calls, and shows the open\n"
-                 "watches and connections. On a terminal it redraws the screen until you press q.\n"
-                 "If the output is a pipe, it prints one sample after another.",
+                 "prefixes and clients. For a client, it counts all calls of v3 and v2, the bytes\n"
+                 "read and written, and the open watches and connections. On a terminal it "
+                 "redraws\n"
+                 "the screen until you press q. To a pipe, it prints one sample after another.",
              .examples = "  quoratectl top\n"
                          "  quoratectl top --cluster --interval=5s\n"
                          "  quoratectl top -n 1 -w json",

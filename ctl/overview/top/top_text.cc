@@ -12,6 +12,7 @@ namespace {
 using Lines = std::vector<std::string>;
 
 constexpr std::size_t kTopNameColumns = 34;
+constexpr std::size_t kTopClientColumns = 29;
 constexpr std::size_t kTopBarColumns = 18;
 
 std::string rate_text(double rate) {
@@ -19,8 +20,12 @@ std::string rate_text(double rate) {
   return rate < 9.95 ? fmt::format("{:.1f}", rate) : count_text(std::llround(std::min(rate, 1e15)));
 }
 
-std::string name_cell(const std::string& name) {
-  return "  " + padded(cut(shown(name), kTopNameColumns), kTopNameColumns);
+std::string byte_rate_text(double rate) {
+  return rate >= 0.5 ? bytes_text(std::llround(std::min(rate, 1e15))) + "/s" : "0";
+}
+
+std::string name_cell(const std::string& name, std::size_t columns = kTopNameColumns) {
+  return "  " + padded(cut(shown(name), columns), columns);
 }
 
 Lines methods_section(const Load& load, const Style& style) {
@@ -57,13 +62,17 @@ Lines prefixes_section(const std::map<std::string, KeyLoad>& names, const Style&
 
 Lines clients_section(const std::map<std::string, KeyLoad>& clients, const Style& style) {
   if (clients.empty()) return {};
-  Lines lines{style.paint(Ink::dim, fmt::format("{}{:>12}{:>10}{:>9}{:>13}", name_cell("CLIENT"),
-                                                "READS/S", "WRITES/S", "WATCHES", "CONNECTIONS"))};
+  const auto row = [](const std::string& name, const auto&... cells) {
+    return fmt::format("{} {:>7} {:>8} {:>8} {:>8} {:>7} {:>5}", name_cell(name, kTopClientColumns),
+                       cells...);
+  };
+  Lines lines{style.paint(
+      Ink::dim, row("CLIENT", "READS/S", "WRITES/S", "READ", "WRITTEN", "WATCHES", "CONNS"))};
   for (const auto& [name, use] : ranked_by_share(clients)) {
-    lines.push_back(fmt::format("{}{:>12}{:>10}{:>9}{:>13}", name_cell(name), rate_text(use.reads),
-                                rate_text(use.writes),
-                                count_text(static_cast<std::int64_t>(use.watches)),
-                                count_text(static_cast<std::int64_t>(use.connections))));
+    lines.push_back(row(name, rate_text(use.reads), rate_text(use.writes),
+                        byte_rate_text(use.read_bytes), byte_rate_text(use.written_bytes),
+                        count_text(static_cast<std::int64_t>(use.watches)),
+                        count_text(static_cast<std::int64_t>(use.connections))));
   }
   return lines;
 }

@@ -64,12 +64,12 @@ void account(const GrpcContext& grpc, const ReadBatch& batch) {
     grpc.metrics.server.count_request(metrics::RequestType::unary, read.client_version);
     grpc.metrics.network.client_grpc_received_bytes.add(grpc::kFramePrefixBytes +
                                                         read.message.size());
-    count_activity(services, route->method, read.context, read.message);
+    count_direct_read(services, route->method, read.context, read.message, read.response_bytes);
     RequestStats stats{services, route->method, read.message, read.begun};
     stats.is_success = read.end == Code::ok;
     stats.response_bytes = read.response_bytes;
     stats.response_count = read.response_count;
-    stats.finish(read.context.remote);
+    stats.finish(read.context);
     if (!stats.is_success) continue;
     route->counters.msg_sent->add();
     grpc.metrics.network.client_grpc_sent_bytes.add(grpc::kFramePrefixBytes + read.response_bytes);

@@ -40,7 +40,7 @@ class UnaryCall final : public GatewayCall {
   void send(Reply reply) override {
     if (!is_open()) return;
     const std::size_t bytes = reply.size();
-    if (stats != nullptr) stats->response_bytes = bytes;
+    count_sent(bytes);
     auto build = [&method = route().method, reply = std::move(reply)]() mutable {
       return to_json(method, std::move(reply));
     };

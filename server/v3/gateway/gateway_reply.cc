@@ -13,6 +13,7 @@
 #include "common/json/message_json.h"
 #include "common/parse_message.h"
 #include "server/metrics/grpc_metrics.h"
+#include "server/v3/rpc/inspection.h"
 
 namespace quorate::v3 {
 namespace {
@@ -149,6 +150,11 @@ void GatewayCall::respond_error(const Error& error, std::string body) {
   // Every 401 needs this header (RFC 9110 11.6.1). etcd's gateway puts the error message in it.
   if (error.code == Code::unauthenticated) lines.push_back({"www-authenticate", error.message});
   exchange_->respond(http_status_of(error.code), lines, std::move(body));
+}
+
+void GatewayCall::count_sent(std::size_t bytes) {
+  if (stats != nullptr) stats->response_bytes = bytes;
+  count_response(services_, route_.method, *this, bytes);
 }
 
 void GatewayCall::close(const Error& end) {

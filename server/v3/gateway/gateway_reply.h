@@ -72,6 +72,9 @@ class GatewayCall : public Call {
   // still open. The writes keep their order. An error ends the call.
   void convert(std::size_t bytes, BuildText build, Callback<void(std::string)> write);
   [[nodiscard]] const Route& route() const { return route_; }
+  [[nodiscard]] Services& services() const { return services_; }
+  // Call with the size of each response as protobuf.
+  void count_sent(std::size_t bytes);
   void close(const Error& end);
 
  private:

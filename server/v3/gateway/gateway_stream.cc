@@ -38,6 +38,7 @@ class StreamCall final : public GatewayCall {
   void send_frames(std::vector<std::string> chunks, std::size_t messages) override {
     if (!is_open()) return;
     const std::size_t bytes = bytes_in(chunks);
+    count_sent(bytes);
     convert(
         bytes,
         [&method = route().method, chunks = std::move(chunks)] { return lines_of(method, chunks); },

@@ -24,7 +24,7 @@ class Operation::UnaryStep final : public GatewayCall {
   void send(Reply reply) override {
     if (!is_open()) return;
     const std::size_t bytes = reply.size();
-    if (stats != nullptr) stats->response_bytes = bytes;
+    count_sent(bytes);
     counters_.msg_sent->add();
     const auto pass_on = [this](std::string message) {
       conclude(no_error(), [&] { done_(std::move(message)); });

@@ -40,6 +40,7 @@ class SnapshotDownload final : public Operation {
       if (!is_open()) return;
       const net::ResponderPtr download{&download_};
       route().counters.msg_sent->add();
+      count_sent(reply.size());
       download_.write(reply.take_message());
     }
     void send_frames(std::vector<std::string> /*chunks*/, std::size_t /*messages*/) override {}

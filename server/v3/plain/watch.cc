@@ -82,6 +82,7 @@ class EventStream final : public Operation {
       if (!is_open()) return;
       counters_.msg_sent->add(messages);
       const std::size_t bytes = bytes_in(chunks);
+      count_sent(bytes);
       convert(
           bytes,
           [text = stream_.text_, chunks = std::move(chunks),

@@ -19,7 +19,7 @@ Call::Call() = default;
 Call::~Call() = default;
 
 void Call::close_down(const Error& end) {
-  if (stats != nullptr) std::exchange(stats, nullptr)->finish(context_.remote);
+  if (stats != nullptr) std::exchange(stats, nullptr)->finish(context_);
   if (audit != nullptr) audit->ended(end);
   unlink();
   cancelled_ = nullptr;

@@ -75,6 +75,7 @@ class Call : public net::Counted<Call>, public LastingHook {
   // For the log of slow requests. Set only for unary calls, until the response is sent.
   std::unique_ptr<RequestStats> stats;
   std::unique_ptr<CallAudit> audit;  // null without an audit log
+  std::string client;                // for Inspect.Activity; empty until that needs it
 
   // Sends the response of a unary call, or one message of a stream.
   virtual void send(Reply reply) = 0;

@@ -58,6 +58,7 @@ Status admit(const Method& method, const Services& services, Call& call, std::st
   if (services.auditor != nullptr && call.is_open()) {
     call.audit = services.auditor->begin(method, call, message);
   }
+  if (method.kind == MethodKind::bidi_stream) name_client(services, call);
   if (services.is_stopped) return etcd_error::kStopped();
   const CallContext& context = call.context();
   if (Status served = check_learner(services, method, context, message); !served) return served;
@@ -82,7 +83,7 @@ void dispatch(const Method& method, Services& services, const CallPtr& call,
     services.lasting.add_unary(*call);
     call->stats = std::make_unique<RequestStats>(services, method, message);
   }
-  count_activity(services, method, call->context(), message);
+  count_request(services, method, *call, message);
   if (knows_caller(services, *call)) return method.handle(services, call, message);
   // Only a leader could tell this member of the token.
   if (is_overview(method) && !services.has_leader()) return call->fail(etcd_error::kNoLeader());

@@ -10,6 +10,7 @@
 #include "server/metrics/metrics.h"
 #include "server/v3/rpc/decompressor.h"
 #include "server/v3/rpc/dispatch.h"
+#include "server/v3/rpc/inspection.h"
 #include "server/v3/rpc/services.h"
 
 namespace quorate::v3 {
@@ -74,9 +75,10 @@ class GrpcCall final : public Call {
 
   void send(Reply reply) override {
     if (!is_open()) return;
-    if (reply.size() > kResponseBytesMax)
-      return fail(response_too_large(reply.size(), kResponseBytesMax));
-    if (stats != nullptr) stats->response_bytes = reply.size();
+    const std::size_t bytes = reply.size();
+    if (bytes > kResponseBytesMax) return fail(response_too_large(bytes, kResponseBytesMax));
+    if (stats != nullptr) stats->response_bytes = bytes;
+    count_response(grpc_.services, route_.method, *this, bytes);
     begin();
     route_.counters.msg_sent->add();
     for (auto& chunk : reply.take_framed()) {
@@ -91,6 +93,7 @@ class GrpcCall final : public Call {
     begin();
     route_.counters.msg_sent->add(messages);
     for (auto& chunk : chunks) {
+      count_response(grpc_.services, route_.method, *this, chunk.size());
       grpc_.metrics.network.client_grpc_sent_bytes.add(chunk.size());
       exchange_->write(std::move(chunk));
     }

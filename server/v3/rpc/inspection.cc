@@ -29,13 +29,14 @@ std::string_view key_field(std::string_view request) {
   return bytes_field(request, etcdserverpb::RangeRequest::kKeyFieldNumber);
 }
 
-void count_key(Inspection::Activity& activity, std::string_view key, Use use, Clock::Steady now) {
-  if (!key.empty()) activity.prefixes.add(inspect::counted_prefix(key), use, now);
+void count_key(Inspection::Activity& activity, std::string_view key, Use use) {
+  if (key.empty()) return;
+  activity.prefixes.add(inspect::counted_prefix(key), inspect::load_of(use), activity.now);
 }
 
 // The branch that will be taken is not known yet. So this counts the operations for success, or the
 // comparisons if there are none.
-Use count_txn_keys(Inspection::Activity& activity, std::string_view txn, Clock::Steady now) {
+Use count_txn_keys(Inspection::Activity& activity, std::string_view txn) {
   using etcdserverpb::RequestOp;
   using etcdserverpb::TxnRequest;
   Use use = Use::read;
@@ -45,25 +46,26 @@ Use count_txn_keys(Inspection::Activity& activity, std::string_view txn, Clock::
     const auto op = wire::Reader{field->bytes}.next();
     if (!op || op->number >= RequestOp::kRequestTxnFieldNumber) continue;
     const bool reads = op->number == RequestOp::kRequestRangeFieldNumber;
-    count_key(activity, key_field(op->bytes), reads ? Use::read : Use::write, now);
+    count_key(activity, key_field(op->bytes), reads ? Use::read : Use::write);
     if (!reads) use = Use::write;
     has_operations = true;
   }
   if (has_operations) return use;
   for (wire::Reader reader{txn}; const auto field = reader.next();) {
     if (field->number != TxnRequest::kCompareFieldNumber) continue;
-    count_key(activity, bytes_field(field->bytes, etcdserverpb::Compare::kKeyFieldNumber), use,
-              now);
+    count_key(activity, bytes_field(field->bytes, etcdserverpb::Compare::kKeyFieldNumber), use);
   }
   return use;
 }
 
-// Null while nobody asks.
-Inspection::Activity* wanted_activity(const Services& services) {
-  if (services.inspection == nullptr) return nullptr;
-  auto& activity = services.inspection->activity;
-  if (activity && services.inspection->clock().now() > activity->until) activity.reset();
-  return activity ? &*activity : nullptr;
+// Returns whether the request reads or writes.
+Use count_keys(Inspection::Activity& activity, const Method& method, std::string_view message) {
+  if (method.name == "Txn") return count_txn_keys(activity, message);
+  const Use use = activity.uses[static_cast<std::size_t>(&method - methods().data())];
+  if (method.service == "etcdserverpb.KV" && method.name != "Compact") {
+    count_key(activity, key_field(message), use);
+  }
+  return use;
 }
 
 std::string user_of(const Services& services, const CallContext& caller) {
@@ -87,27 +89,57 @@ std::string client_name(std::string_view user, std::string_view address) {
   return name;
 }
 
-void count_activity(Services& services, const Method& method, const CallContext& caller,
-                    std::string_view message) {
+std::string user_of_request(const Services& services, const Method& method,
+                            const CallContext& caller, std::string_view message) {
+  if (method.name == "Authenticate") return user_logging_in(services, message);
+  return user_of(services, caller);
+}
+
+Inspection::Activity* wanted_activity(const Services& services) {
+  if (services.inspection == nullptr || !services.inspection->activity) return nullptr;
+  auto& activity = services.inspection->activity;
+  activity->now = services.inspection->clock().now();
+  if (activity->now > activity->until) activity.reset();
+  return activity ? &*activity : nullptr;
+}
+
+void count_request(Services& services, const Method& method, Call& call, std::string_view message) {
   Inspection::Activity* const activity = wanted_activity(services);
   if (activity == nullptr || method.name == "Activity") return;
-  const Clock::Steady now = services.inspection->clock().now();
-  Use use = activity->uses[static_cast<std::size_t>(&method - methods().data())];
-  if (method.name == "Txn") {
-    use = count_txn_keys(*activity, message, now);
-  } else if (method.service == "etcdserverpb.KV" && method.name != "Compact") {
-    count_key(*activity, key_field(message), use, now);
+  const Use use = count_keys(*activity, method, message);
+  call.client = client_name(user_of_request(services, method, call.context(), message),
+                            call.context().remote);
+  activity->clients.add(call.client, inspect::load_of(use, message.size()), activity->now);
+}
+
+void count_response(Services& services, const Method& method, Call& call, std::size_t bytes) {
+  Inspection::Activity* const activity = wanted_activity(services);
+  if (activity == nullptr || method.name == "Activity") return;
+  if (call.client.empty()) {
+    call.client = client_name(user_of(services, call.context()), call.context().remote);
   }
-  const std::string user = method.name == "Authenticate" ? user_logging_in(services, message)
-                                                         : user_of(services, caller);
-  activity->clients.add(client_name(user, caller.remote), use, now);
+  activity->clients.add(call.client, {.read_bytes = bytes}, activity->now);
+}
+
+void count_direct_read(Services& services, const Method& method, const CallContext& caller,
+                       std::string_view message, std::size_t response_bytes) {
+  Inspection::Activity* const activity = wanted_activity(services);
+  if (activity == nullptr) return;
+  const Use use = count_keys(*activity, method, message);
+  activity->clients.add(client_name(user_of(services, caller), caller.remote),
+                        inspect::load_of(use, message.size(), response_bytes), activity->now);
+}
+
+void name_client(const Services& services, Call& stream) {
+  const std::string user = user_of(services, stream.context());
+  if (!user.empty()) stream.client = client_name(user, stream.context().remote);
 }
 
 void count_stream_request(Services& services, const CallContext& caller) {
   Inspection::Activity* const activity = wanted_activity(services);
   if (activity == nullptr) return;
-  activity->clients.add(client_name(user_of(services, caller), caller.remote), Use::read,
-                        services.inspection->clock().now());
+  activity->clients.add(client_name(user_of(services, caller), caller.remote),
+                        inspect::load_of(Use::read), activity->now);
 }
 
 }  // namespace quorate::v3

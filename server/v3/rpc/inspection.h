@@ -4,6 +4,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -14,6 +15,7 @@
 #include "common/health.h"
 #include "common/result.h"
 #include "server/inspect/busiest.h"
+#include "server/replica/base/status.h"
 #include "server/replica/read/read_gate.h"
 #include "server/v3/rpc/method.h"
 
@@ -78,8 +80,12 @@ class Inspection {
     inspect::Busiest clients;
     Clock::Steady until;
     std::vector<inspect::Use> uses;  // of each of methods()
+    Clock::Steady now{};             // at the last call of wanted_activity()
   };
   std::optional<Activity> activity;  // nothing while nobody asks
+  // The calls of v2 are timed only while somebody asks, who need not be root.
+  std::optional<Clock::Steady> counts_v2_until;
+  std::map<std::string_view, replica::Counters::Requests> v2_requests;
   boost::intrusive::list<CountedWatches, boost::intrusive::base_hook<LastingHook>,
                          boost::intrusive::constant_time_size<false>>
       watch_streams;
@@ -88,10 +94,23 @@ class Inspection {
 // "ann@10.0.0.7", or the host alone. A client's connections differ only in their ports.
 [[nodiscard]] std::string client_name(std::string_view user, std::string_view address);
 
+// The user that makes the request, or that logs in with it. Empty if there is none.
+[[nodiscard]] std::string user_of_request(const Services& services, const Method& method,
+                                          const CallContext& caller, std::string_view message);
+
+// Null while nobody asks.
+[[nodiscard]] Inspection::Activity* wanted_activity(const Services& services);
+
 // Counts a request among the busiest prefixes and clients, while somebody asks for them.
-void count_activity(Services& services, const Method& method, const CallContext& caller,
-                    std::string_view message);
-// The same for a request within a stream: a renewal or a new watch. Both count as reads.
+void count_request(Services& services, const Method& method, Call& call, std::string_view message);
+// The same for a response, or for messages of a stream.
+void count_response(Services& services, const Method& method, Call& call, std::size_t bytes);
+// The same for both at once, for a read that has no Call.
+void count_direct_read(Services& services, const Method& method, const CallContext& caller,
+                       std::string_view message, std::size_t response_bytes);
+// Call when a stream opens, because its token may expire before it is counted.
+void name_client(const Services& services, Call& stream);
+// Counts a request within a stream: a renewal or a new watch. Both count as reads.
 void count_stream_request(Services& services, const CallContext& caller);
 
 // The response of a program that has no Inspection.

@@ -9,6 +9,7 @@
 #include "common/text/go_text.h"
 #include "common/wire.h"
 #include "proto/rpc.pb.h"
+#include "server/v3/rpc/inspection.h"
 #include "server/v3/rpc/method.h"
 #include "server/v3/rpc/services.h"
 
@@ -86,7 +87,7 @@ void RequestStats::count(std::chrono::nanoseconds spent) const {
   requests.times[is_success ? 1 : 0].add(spent);
 }
 
-void RequestStats::finish(std::string_view remote) const {
+void RequestStats::finish(const CallContext& caller) const {
   const std::chrono::nanoseconds spent = std::chrono::steady_clock::now() - begun_;
   count(spent);
   const Log& log = services_.log;
@@ -94,8 +95,10 @@ void RequestStats::finish(std::string_view remote) const {
   if (!is_slow && !log.says(LogLevel::debug)) return;
   const std::string type = "/" + std::string{method_.service} + "/" + std::string{method_.name};
   const std::string content = request_content(method_, message_, message_bytes_);
+  const std::string user = user_of_request(services_, method_, caller, message_);
   const LogFields fields{{"time spent", spent},
-                         {"remote", remote},
+                         {"remote", caller.remote},
+                         {"user", user},
                          {"response type", type},
                          {"request size", std::uint64_t{message_bytes_}},
                          {"response count", response_count},

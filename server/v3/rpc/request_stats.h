@@ -8,6 +8,7 @@
 
 namespace quorate::v3 {
 
+struct CallContext;
 struct Method;
 struct Services;
 
@@ -23,8 +24,8 @@ class RequestStats {
   bool is_success = false;
   bool is_read_only_txn = false;
 
-  // Logs the request if it was slow, or if debug logging is on. `remote` is the client's address.
-  void finish(std::string_view remote) const;
+  // Logs the request if it was slow, or if debug logging is on.
+  void finish(const CallContext& caller) const;
 
  private:
   void count(std::chrono::nanoseconds spent) const;

@@ -160,10 +160,35 @@ class OfQuorate(OfBothServers, ClusterCase):
             ann().get("writes_per_second"))[1])
         with watching(member, "/kv/app/?watch", authorization=login):
             self.assertRegex(self.ctl(*at, "--user=root:pw", "top", "-n1", "--interval=100ms"),
-                             r"WATCHES  CONNECTIONS\n(.*\n)*  ann@127.0.0.1 .* 1 +\d\n")
+                             r"WATCHES CONNS\n(.*\n)*  ann@127.0.0.1 .* 1 +\d\n")
             screen = self.ctl(*at, "--user=ann:pw", "top", "-n1", "--interval=100ms")
         self.assertNotIn("@", screen)
         self.assertIn("only root sees", screen)
+
+    def test_top_ranks_the_client_that_takes_the_bytes_first(self):
+        member = self.single("--bcrypt-cost=4")
+        for number in range(10):
+            member.put(f"app/{number}", "x" * 200_000)
+        member.put("small", "x")
+        self.enable_auth(member)
+        ann, root = token(member, "ann", "pw"), token(member, "root", "pw")
+        words = [endpoints(member), "--user=root:pw", "top", "-n1", "--interval=100ms"]
+
+        def with_load(show):
+            must(member, "POST", "/v3/kv/range", {"key": "YXBwLw==", "range_end": "YXBwMA=="}, ann)
+            for _ in range(30):
+                must(member, "POST", "/v3/kv/range", {"key": "c21hbGw="}, root)
+            return show(*words)
+
+        def ranked():
+            clients = [each for each in with_load(self.json)["clients"] if each["reads_per_second"]]
+            return len(clients) == 2 and clients
+        lister, reader = wait_for("both are counted", ranked)
+        self.assertEqual((lister["client"], reader["client"]), ("ann@127.0.0.1", "root@127.0.0.1"))
+        self.assertGreater(lister["read_bytes_per_second"], 100 * reader["read_bytes_per_second"])
+        self.assertEqual(lister["written_bytes_per_second"], 0)
+        wait_for("the table shows it", lambda: re.search(
+            r"READ  WRITTEN WATCHES CONNS\n  ann@127.0.0.1 .* [kM]B/s +0 ", with_load(self.ctl)))
 
     def test_top_on_a_terminal_outlives_a_member(self):
         members = self.cluster(["m1", "m2", "m3"])

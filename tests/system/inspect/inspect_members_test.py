@@ -12,9 +12,11 @@ import urllib.request
 from support.cases.inspect_case import InspectCase
 from support.cases.member_case import main, stop
 from support.certificates import issue
-from support.clients.access_client import CHEAP_HASHES, send
+from support.clients.access_client import CHEAP_HASHES, enable_v2, must, send
 from support.clients.grpc_calls import failure_of
+from support.clients.plain_client import request, watching
 from support.cluster import leader_of
+from support.encoding import basic
 from support.ports import free_port
 from support.waiting import WAIT_SECONDS, wait_for
 
@@ -279,6 +281,70 @@ class ActivityTest(InspectCase):
             self.assertEqual([round(rate / one) for rate in rates], [6, 2])
         self.assertEqual({"methods", "prefixes", "clients", "open"}
                          & set(ann.call("Inspect/Activity")), {"methods"})
+
+    def test_bytes_count_on_every_way(self):
+        member, size = self.single(CHEAP_HASHES), 100_000
+        anybody = self.caller(member)
+        anybody.put(b"/big", b"x" * size)
+        ways = {
+            "direct": lambda me: me.call("KV/Range", key=b"/big"),
+            "txn": lambda me: me.call("KV/Txn", success=[{"request_range": {"key": b"/big"}}]),
+            "watch": lambda me: any("events" in each for each in me.stream(
+                "Watch/Watch", {"create_request": {"key": b"/big", "start_revision": 2}})),
+            "gateway": lambda me: must(member, "POST", "/v3/kv/range", {"key": "L2JpZw=="},
+                                       me.token),
+            "plain": lambda me: request(member, "GET", "/kv//big", authorization=me.token),
+            "events": lambda me: self.enterContext(
+                watching(member, "/kv//big?watch&after=1", authorization=me.token)).next(),
+            "writer": lambda me: me.put(b"/other", b"x" * size)}
+        for name in ways:
+            anybody.add_user(name, ("READWRITE", b"/", b"0"))
+        root = anybody.enable_auth()
+        users = {name: anybody.login(name) for name in ways}  # a login would count as a read
+        for name, use in ways.items():
+            def counted(use=use, name=name):
+                root.call("Inspect/Activity")
+                use(users[name])
+                return next((each for each in root.call("Inspect/Activity").get("clients", [])
+                             if each["name"] == f"{name}@127.0.0.1".encode()), None)
+            found = wait_for(f"{name} is counted", counted)
+            kind, moved = ("writes", "written") if name == "writer" else ("reads", "read")
+            self.assertAlmostEqual(
+                found[f"{moved}_bytes_per_second"] / found[f"{kind}_per_second"], size, delta=500,
+                msg=name)
+
+    def test_the_calls_of_v2_count(self):
+        member = self.single(CHEAP_HASHES, "--enable-v2")
+        enable_v2(member)
+        caller, bob = self.caller(member), basic("bob", "pw")
+        must(member, "GET", "/v2/keys/", login=bob)
+        self.assertNotIn("v2", str(caller.call("Inspect/Activity")))
+        request(member, "PUT", "/v2/keys/app/big", "value=" + "x" * 100_000, authorization=bob,
+                content_type="application/x-www-form-urlencoded")
+        for path, login in (("big", bob), ("none", bob), ("big", basic("bob", "wrong"))):
+            request(member, "GET", f"/v2/keys/app/{path}", authorization=login)
+        activity = caller.call("Inspect/Activity")
+        self.assertEqual({each["method"]: (each["requests"], each.get("failures", 0))
+                          for each in activity["methods"] if each["method"].startswith("v2")},
+                         {"v2 PUT": (1, 0), "v2 GET": (3, 1)})
+        self.assertEqual(list(rates_of(activity["prefixes"])), [b"/v2/keys/app/"])
+        found = activity["clients"][0]
+        self.assertEqual(found["name"], b"bob@127.0.0.1")
+        self.assertEqual([round(found[f"{kind}_bytes_per_second"] / found["writes_per_second"], -4)
+                          for kind in ("read", "written")], [200_000, 100_000])
+
+    def test_the_line_of_a_slow_request_names_its_user(self):
+        member = self.single(CHEAP_HASHES, "--warning-unary-request-duration=1ns")
+        anybody = self.caller(member)
+        anybody.add_user("ann", ("READWRITE", b"/", b"0"))
+        anybody.enable_auth()
+        ann = anybody.login("ann")
+        ann.put(b"/k")
+        ann.call("KV/Range", key=b"/k")
+        request(member, "DELETE", "/kv//k", authorization=f"Bearer {ann.token}")
+        wait_for("all lines name the user", lambda: {
+            line["response type"].split("/")[-1] for line in member.lines("request stats")
+            if line["user"] == "ann"} == {"Authenticate", "Put", "Range", "DeleteRange"})
 
     def test_requests_within_streams_count_for_their_client(self):
         anybody = self.caller(self.single(CHEAP_HASHES))

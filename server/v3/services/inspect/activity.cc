@@ -55,12 +55,19 @@ void add_methods(const Services& services, quoratepb::ActivityResponse& response
     add_requests(all[i], out);
     if (is_txn) add_requests(all.back(), out);
   }
+  for (const auto& [name, counts] : services.inspection->v2_requests) {
+    quoratepb::MethodActivity& out = *response.add_methods();
+    out.set_method(std::string{name});
+    add_requests(counts, out);
+  }
 }
 
 void fill_rate(const inspect::Busiest::Rate& rate, quoratepb::Busiest& out) {
   out.set_name(rate.name);
   out.set_reads_per_second(rate.reads_per_second);
   out.set_writes_per_second(rate.writes_per_second);
+  out.set_read_bytes_per_second(rate.read_bytes_per_second);
+  out.set_written_bytes_per_second(rate.written_bytes_per_second);
 }
 
 // The audit log's rules know which methods change something.
@@ -141,6 +148,7 @@ void inspect_activity(Services& services, const CallPtr& call, std::string_view 
   quoratepb::ActivityResponse response;
   fill_header(services.header(), *response.mutable_header());
   response.set_time_seconds(std::chrono::duration<double>(now.time_since_epoch()).count());
+  services.inspection->counts_v2_until = now + kCountsFor;
   add_methods(services, response);
   const Status is_root = check_caller(services, *call, [](const auto& authorizer, const auto& who) {
     return authorizer.may(who, auth::Action::show_busiest);

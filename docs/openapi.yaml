@@ -34,7 +34,10 @@ paths:
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/batch"
         - $ref: "#/components/parameters/from"
+        - $ref: "#/components/parameters/depth"
         - $ref: "#/components/parameters/decode"
+        - $ref: "#/components/parameters/wait"
+        - $ref: "#/components/parameters/ttl"
         - name: watch
           in: query
           description: Send changes as server-sent events.
@@ -60,6 +63,7 @@ paths:
             ETag: {$ref: "#/components/headers/ETag"}
             Last-Modified: {$ref: "#/components/headers/Last-Modified"}
             Quorate-Revision: {$ref: "#/components/headers/Quorate-Revision"}
+            Quorate-TTL: {$ref: "#/components/headers/Quorate-TTL"}
             Quorate-Warning: {$ref: "#/components/headers/Quorate-Warning"}
           content:
             application/octet-stream: {}
@@ -67,6 +71,7 @@ paths:
               schema:
                 oneOf:
                   - $ref: "#/components/schemas/Page"
+                  - $ref: "#/components/schemas/Level"
                   - $ref: "#/components/schemas/Decoded"
             text/event-stream:
               schema:
@@ -92,7 +97,10 @@ paths:
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/batch"
         - $ref: "#/components/parameters/from"
+        - $ref: "#/components/parameters/depth"
         - $ref: "#/components/parameters/decode"
+        - $ref: "#/components/parameters/wait"
+        - $ref: "#/components/parameters/ttl"
         - $ref: "#/components/parameters/If-Match"
         - $ref: "#/components/parameters/If-None-Match"
       responses:
@@ -102,6 +110,7 @@ paths:
             ETag: {$ref: "#/components/headers/ETag"}
             Last-Modified: {$ref: "#/components/headers/Last-Modified"}
             Quorate-Revision: {$ref: "#/components/headers/Quorate-Revision"}
+            Quorate-TTL: {$ref: "#/components/headers/Quorate-TTL"}
             Quorate-Warning: {$ref: "#/components/headers/Quorate-Warning"}
         "304": {$ref: "#/components/responses/NotModified"}
         "404":
@@ -118,7 +127,7 @@ paths:
           in: query
           description: >-
             The key is deleted after this time: seconds, or a duration such as 90s or 7d. Each such
-            request grants a new lease.
+            request grants a new lease. With "keep", the key keeps its lease, and must exist.
           schema: {type: string}
         - name: refresh
           in: query
@@ -247,6 +256,27 @@ components:
         Reading one key gives an object of Kubernetes as `kubectl get -o json` prints it. Other
         values pass unchanged. The ETag is the same as without this parameter.
       schema: {type: boolean}
+    wait:
+      name: wait
+      in: query
+      description: >-
+        If reading one key would give 404 or 304, the response waits for another status, but at most
+        for this time: from 1s to 24h. It does not go with revision.
+      schema: {type: string}
+    ttl:
+      name: ttl
+      in: query
+      description: >-
+        Reading one key also gives the header Quorate-TTL. That needs a leader, even with
+        serializable. It does not go with revision.
+      schema: {type: boolean}
+    depth:
+      name: depth
+      in: query
+      description: >-
+        A listing shows one level, in which a slash ends the name of a folder. It has no values, and
+        shows only the keys that the user may read.
+      schema: {type: integer, enum: [1]}
     keys_only:
       name: keys_only
       in: query
@@ -291,6 +321,9 @@ components:
     Quorate-Revision:
       description: The revision that a read or a listing shows. A watch can begin after it.
       schema: {type: string, pattern: "^[1-9][0-9]*$"}
+    Quorate-TTL:
+      description: With ttl, the seconds until the key expires. Only for a key that has a lease.
+      schema: {type: string, pattern: "^[0-9]+$"}
     Quorate-Warning:
       description: What decode could not read, such as an unknown field or an encrypted value.
       schema: {type: string}
@@ -314,9 +347,10 @@ components:
               lease: {$ref: "#/components/schemas/Lease"}
     NotModified:
       description: The key has an ETag of If-None-Match.
-      headers: &key_headers
+      headers:
         ETag: {$ref: "#/components/headers/ETag"}
         Quorate-Revision: {$ref: "#/components/headers/Quorate-Revision"}
+        Quorate-TTL: {$ref: "#/components/headers/Quorate-TTL"}
     BadRequest:
       description: The path, a parameter or a header is wrong, or the revision lies in the future.
       content: *problem
@@ -336,7 +370,9 @@ components:
       content: *problem
     ConditionFailed:
       description: If-Match or If-None-Match does not hold. Nothing was changed.
-      headers: *key_headers
+      headers: &key_headers
+        ETag: {$ref: "#/components/headers/ETag"}
+        Quorate-Revision: {$ref: "#/components/headers/Quorate-Revision"}
       content: *problem
     BrokenObject:
       description: With decode, the value is a Kubernetes object, but broken or too large.
@@ -382,7 +418,7 @@ components:
     Decoded:
       type: object
       description: An object of Kubernetes, or the prefix and size of an encrypted one.
-      not: {required: [revision, count, keys]}
+      not: {required: [revision, keys]}
     Page:
       type: object
       additionalProperties: false
@@ -393,6 +429,28 @@ components:
         keys:
           type: array
           items: {$ref: "#/components/schemas/Key"}
+        next: {type: string, description: The path and query of the next page.}
+    Level:
+      type: object
+      description: A page of a listing with depth.
+      additionalProperties: false
+      required: [revision, keys]
+      properties:
+        revision: {$ref: "#/components/schemas/Revision"}
+        keys:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            oneOf:
+              - required: [mod_revision]
+              - required: [folder, keys]
+            properties:
+              key: {type: string, description: The whole key; for a folder, its prefix.}
+              key_base64: {type: string, contentEncoding: base64}
+              mod_revision: {$ref: "#/components/schemas/Revision"}
+              folder: {const: true}
+              keys: {type: integer, format: int64, description: The keys below it at any depth.}
         next: {type: string, description: The path and query of the next page.}
     Event:
       type: object

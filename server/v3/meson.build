@@ -70,6 +70,7 @@ v3_lib = static_library(
   'plain/decode.cc',
   'plain/events.cc',
   'plain/key_json.cc',
+  'plain/key_wait.cc',
   'plain/login.cc',
   'plain/operation.cc',
   'plain/problem.cc',

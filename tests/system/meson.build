@@ -203,6 +203,7 @@ process_tests = {
   'plain/http_decode' : {},
   'plain/http_events' : {},
   'plain/http_keys' : {},
+  'plain/http_reads' : {'args' : with_ctl},
   'plain/http_refresh' : {},
   'plain/http_snapshot' : {'args' : with_ctl},
   'plain/openapi' : {},

@@ -36,6 +36,8 @@ constexpr std::array kKnownErrors{
     KnownError{etcd_error::kFutureRevision, 400, "the store has not reached that revision"},
     KnownError{etcd_error::kLeaseNotFound, 503,
                "the TTL expired before the value was stored; try again"},
+    KnownError{etcd_error::kKeyNotFound, 404,
+               "there is no such key, and so no TTL to keep; store it with a duration in ?ttl"},
     KnownError{etcd_error::kRequestTooLarge, 413,
                "the key and the value are larger than the server's --max-request-bytes"},
     KnownError{etcd_error::kNoSpace, 507,

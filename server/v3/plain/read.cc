@@ -1,15 +1,20 @@
 // GET and HEAD: the value of a key, and the pages of a prefix.
 #include <algorithm>
+#include <chrono>
 #include <ctime>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "common/json/writer.h"
 #include "common/wire.h"
+#include "proto/inspect.pb.h"
 #include "proto/rpc.pb.h"
 #include "server/net/http1/http1_head.h"
 #include "server/v3/plain/decode.h"
 #include "server/v3/plain/key_json.h"
+#include "server/v3/plain/key_wait.h"
 #include "server/v3/plain/operation.h"
 #include "server/v3/rpc/services.h"
 
@@ -57,7 +62,60 @@ class KeyRead final : public Operation {
 
  private:
   void start() override {
-    call("/kv/range", range_message(request_), [this](const std::string& range) { send(range); });
+    call("/kv/range", range_message(request_), [this](std::string range) {
+      const KeyValue row = parse_key_value(bytes_field(range, RangeResponse::kKvsFieldNumber));
+      if (const auto time = time_to_wait(row)) return await_change(header_revision(range), *time);
+      if (request_.shows_ttl && row.lease != 0) return ask_for_ttl(row.lease, std::move(range));
+      send(range);
+    });
+  }
+
+  // A wait lasts while the status stays 404, or stays 304. So the deletion of a key ends the wait
+  // for its change.
+  [[nodiscard]] std::optional<std::chrono::nanoseconds> time_to_wait(const KeyValue& row) {
+    if (request_.wait.count() == 0) return {};
+    const bool is_missing = row.mod_revision == 0;
+    const bool is_unchanged = !request_.conditions.fails_if_match(row.mod_revision) &&
+                              request_.conditions.fails_if_none_match(row.mod_revision);
+    const auto now = std::chrono::steady_clock::now();
+    if (!wait_) wait_ = Wait{now + request_.wait, is_missing};
+    if (now >= wait_->until || !(wait_->is_for_creation ? is_missing : is_unchanged)) return {};
+    return wait_->until - now;
+  }
+
+  // The read starts again afterwards, so a waiting request holds no value.
+  void await_change(std::int64_t revision, std::chrono::nanoseconds time) {
+    CallContext caller = caller_;
+    // A member without a leader hears of no changes. Its clients must not take that for silence.
+    caller.needs_leader = !request_.is_serializable;
+    const boost::intrusive_ptr<KeyWait> wait{
+        new KeyWait{services(), route_of("/watch"), response_.exchange(), std::move(caller),
+                    [this](const Error& end) {
+                      const net::ResponderPtr self{this};
+                      call_ = nullptr;
+                      end.code == Code::ok ? start() : fail(end);
+                    }}};
+    call_ = wait;
+    wait->start(request_.key, revision, time);
+  }
+
+  // Only the leader knows the remaining time. A lease that has expired since the read has -1.
+  void ask_for_ttl(std::int64_t lease, std::string range) {
+    etcdserverpb::LeaseTimeToLiveRequest message;
+    message.set_id(lease);
+    net::Charge held{net::Use::output};
+    held.set(response_.exchange()->holder(), range.size());
+    call("/lease/timetolive", message.SerializeAsString(),
+         [this, range = std::move(range), held = std::move(held)](const std::string& response) {
+           ttl_ = std::to_string(std::max<std::int64_t>(
+               number_field(response, etcdserverpb::LeaseTimeToLiveResponse::kTTLFieldNumber), 0));
+           send(range);
+         });
+  }
+
+  [[nodiscard]] net::HeaderLines with_ttl(net::HeaderLines lines) const {
+    if (!ttl_.empty()) lines.push_back({"quorate-ttl", ttl_});
+    return lines;
   }
 
   // The order of the checks is that of RFC 9110 §13.2.
@@ -71,7 +129,7 @@ class KeyRead final : public Operation {
       return response_.refuse(failed_condition(row.mod_revision), {{"etag", tag}, at});
     }
     if (request_.conditions.fails_if_none_match(row.mod_revision)) {
-      return response_.send(304, {{"etag", tag}, at}, {});
+      return response_.send(304, with_ttl({{"etag", tag}, at}), {});
     }
     if (!request_.is_decoded || !may_be_object(row.value)) {
       return send_value(Decoded{false, std::string{row.value}, {}}, row.mod_revision, revision);
@@ -92,7 +150,7 @@ class KeyRead final : public Operation {
     if (!modified.empty()) lines.push_back({"last-modified", modified});
     const std::string warning = warning_line(value->warnings);
     if (!warning.empty()) lines.push_back({"quorate-warning", warning});
-    response_.send(200, std::move(lines), std::move(value->text));
+    response_.send(200, with_ttl(std::move(lines)), std::move(value->text));
   }
 
   // Empty if the time is unknown. It must not lie after the response's Date (RFC 9110 §8.8.2.1).
@@ -109,6 +167,13 @@ class KeyRead final : public Operation {
   [[nodiscard]] static Problem broken_object(const Error& error) {
     return {422, "cannot decode the value: " + error.message + "; omit ?decode to get its bytes"};
   }
+
+  struct Wait {
+    std::chrono::steady_clock::time_point until;
+    bool is_for_creation;
+  };
+  std::optional<Wait> wait_;  // from the first read on
+  std::string ttl_;           // in seconds; empty unless ?ttl has found a lease
 };
 
 // {"revision":7,"count":3,"keys":[
@@ -170,6 +235,58 @@ class Listing final : public Operation {
   }
 };
 
+// {"revision":7,"keys":[
+// {"key":"app/colour","mod_revision":6},
+// {"key":"app/db/","folder":true,"keys":3}
+// ],"next":"/kv/app/?prefix&revision=7&limit=2&depth=1&from=app/logo"}
+class LevelListing final : public Operation {
+ public:
+  using Operation::Operation;
+
+ private:
+  void start() override {
+    quoratepb::ListRequest list;
+    list.set_prefix(request_.key);
+    list.set_separator("/");
+    list.set_start(request_.from);
+    list.set_limit(request_.page_keys());
+    list.set_revision(request_.revision);
+    list.set_serializable(request_.is_serializable);
+    call("/inspect/list", list.SerializeAsString(),
+         [this](const std::string& level) { send(level); });
+  }
+
+  void send(std::string_view level) {
+    request_.revision = number_field(level, quoratepb::ListResponse::kRevisionFieldNumber);
+    request_.from = bytes_field(level, quoratepb::ListResponse::kNextFieldNumber);
+    std::string page;
+    write_page(level, page);
+    response_.send(200, {kJsonType, {"quorate-revision", std::to_string(request_.revision)}},
+                   std::move(page));
+  }
+
+  void write_page(std::string_view level, std::string& page) const {
+    using quoratepb::ListEntry;
+    Appender out{page};
+    out << R"({"revision":)" << request_.revision << R"(,"keys":[)";
+    bool is_empty = true;
+    for (wire::Reader reader{level}; const auto field = reader.next();) {
+      if (field->number != quoratepb::ListResponse::kEntriesFieldNumber) continue;
+      json::append_bytes_member("key", bytes_field(field->bytes, ListEntry::kKeyFieldNumber),
+                                out << (std::exchange(is_empty, false) ? "\n{" : ",\n{"));
+      if (const auto keys = number_field(field->bytes, ListEntry::kKeysFieldNumber); keys > 0) {
+        out << R"(,"folder":true,"keys":)" << keys << '}';
+      } else {
+        out << R"(,"mod_revision":)"
+            << number_field(field->bytes, ListEntry::kModRevisionFieldNumber) << '}';
+      }
+    }
+    out << (is_empty ? "]" : "\n]");
+    if (!request_.from.empty()) out << R"(,"next":")" << target_of_page(request_) << '"';
+    out << "}\n";
+  }
+};
+
 }  // namespace
 
 net::ResponderPtr open_key_read(Accepted&& accepted) {
@@ -177,6 +294,7 @@ net::ResponderPtr open_key_read(Accepted&& accepted) {
 }
 
 net::ResponderPtr open_listing(Accepted&& accepted) {
+  if (accepted.request.depth > 0) return new LevelListing{std::move(accepted)};
   return new Listing{std::move(accepted)};
 }
 

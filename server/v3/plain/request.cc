@@ -43,6 +43,8 @@ bool read_duration(std::string_view text, std::chrono::nanoseconds& duration) {
 }
 
 bool read_ttl(std::string_view text, Request& request) {
+  request.keeps_lease = text == "keep";
+  if (request.keeps_lease) return true;
   std::chrono::nanoseconds ttl{};
   if (!read_duration(text, ttl)) return false;
   request.ttl_seconds = std::chrono::ceil<std::chrono::seconds>(ttl).count();
@@ -103,6 +105,12 @@ constexpr std::array kParameters{
               }},
     Parameter{"from", bit(Action::list), "a key",
               [](std::string_view text, Request& to) { return !(to.from = text).empty(); }},
+    Parameter{"depth", bit(Action::list), "only 1; omit it to list all levels",
+              [](std::string_view text, Request& to) { return read_count(text, 1, to.depth); }},
+    Parameter{"wait", bit(Action::read), "a duration from 1s to 24h",
+              [](std::string_view text, Request& to) {
+                return read_duration(text, to.wait) && to.wait <= std::chrono::hours{24};
+              }},
     Parameter{"after", bit(Action::watch), "a revision or the id of an event",
               [](std::string_view text, Request& to) {
                 return (to.after = parse_event_id(text)).has_value();
@@ -111,8 +119,10 @@ constexpr std::array kParameters{
               [](std::string_view text, Request& to) {
                 return read_duration(text, to.keep_alive) && to.keep_alive <= std::chrono::hours{1};
               }},
-    Parameter{"ttl", bit(Action::put), "a duration of at least a second, such as 30s or 7d",
-              read_ttl},
+    Parameter{"ttl", bit(Action::put),
+              "a duration of at least a second, such as 30s or 7d, or keep", read_ttl},
+    Parameter{"ttl", bit(Action::read), kFlagForm,
+              [](std::string_view text, Request& to) { return read_flag(text, to.shows_ttl); }},
     Parameter{"refresh", bit(Action::put), kFlagForm,
               [](std::string_view text, Request& to) { return read_flag(text, to.is_refresh); }},
     Parameter{"force", bit(Action::remove), kFlagForm,
@@ -134,13 +144,21 @@ Error bad_escape() {
   return invalid("a % in the URL needs two hexadecimal digits; write %25 for the character itself");
 }
 
+// A name may have one meaning for reads, and another for writes.
+auto find_parameter(std::string_view name, Action action) {
+  const auto own = std::ranges::find_if(kParameters, [&](const Parameter& parameter) {
+    return parameter.name == name && (parameter.actions & bit(action)) != 0;
+  });
+  return own != kParameters.end() ? own : std::ranges::find(kParameters, name, &Parameter::name);
+}
+
 Status read_parameter(std::string_view pair, Request& request, Given& given) {
   const std::size_t equals = pair.find('=');
   const bool has_value = equals != std::string_view::npos;
   const auto name = url_unescape(pair.substr(0, equals), PlusSign::space);
   const auto value = url_unescape(has_value ? pair.substr(equals + 1) : "", PlusSign::space);
   if (!name || !value) return bad_escape();
-  const auto found = std::ranges::find(kParameters, *name, &Parameter::name);
+  const auto found = find_parameter(*name, request.action);
   if (found == kParameters.end()) {
     if (!given.unknown) given.unknown = *name;
     return {};
@@ -213,7 +231,10 @@ Status check_keys(const Request& request, const Given& given) {
   if (given.has("refresh") && !request.is_refresh) {
     return invalid("the parameter refresh cannot be false; to store a value, omit it");
   }
-  if (request.is_refresh && request.ttl_seconds > 0) {
+  if (request.revision > 0 && (given.has("wait") || request.shows_ttl)) {
+    return invalid("the parameters wait and ttl apply to the current key; omit revision");
+  }
+  if (request.is_refresh && given.has("ttl")) {
     return invalid("the parameter refresh renews the TTL that the key has; omit ttl");
   }
   if (!request.from.empty() && !request.from.starts_with(request.key)) {
@@ -302,6 +323,7 @@ std::string target_of_page(const Request& page) {
   target += "?prefix&revision=" + std::to_string(page.revision);
   if (page.limit != kPageKeysDefault) target += "&limit=" + std::to_string(page.limit);
   if (page.page_keys() != page.limit) target += "&batch=" + std::to_string(page.batch);
+  if (page.depth > 0) target += "&depth=1";
   if (page.values == mvcc::Values::without) target += "&keys_only";
   if (page.is_serializable) target += "&serializable";
   return target + "&from=" + url_escape(page.from, kReadable);

@@ -37,9 +37,13 @@ struct Request {
   std::int64_t limit = kPageKeysDefault;
   std::int64_t batch = 0;  // lowers the limit after a page of large values; 0: it does not
   std::string from;        // the first key of a page; empty: the first of the prefix
+  std::int64_t depth = 0;  // 1: a listing shows one level, with folders; 0: it shows all keys
+  std::chrono::nanoseconds wait{};  // of a read; 0: it responds at once
+  bool shows_ttl = false;
 
   std::int64_t ttl_seconds = 0;  // 0: none
-  bool is_refresh = false;       // a PUT that only renews the key's lease
+  bool keeps_lease = false;
+  bool is_refresh = false;  // a PUT that only renews the key's lease
   bool is_forced = false;
 
   std::optional<EventId> after;  // nothing: from now on

@@ -13,9 +13,10 @@ Response::Response(net::ExchangePtr exchange, const net::RequestHead& head, http
 void Response::add_common(net::HeaderLines& lines) const {
   lines.insert(lines.end(), http::kProtectiveHeaders.begin(), http::kProtectiveHeaders.end());
   if (allowed_origin_.empty()) return;
-  lines.insert(lines.end(), {{"access-control-allow-origin", allowed_origin_},
-                             {"access-control-allow-credentials", "true"},
-                             {"access-control-expose-headers", "etag, quorate-revision"}});
+  lines.insert(lines.end(),
+               {{"access-control-allow-origin", allowed_origin_},
+                {"access-control-allow-credentials", "true"},
+                {"access-control-expose-headers", "etag, quorate-revision, quorate-ttl"}});
 }
 
 void Response::send(int status, net::HeaderLines lines, std::string body) {

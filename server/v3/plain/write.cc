@@ -95,6 +95,8 @@ class Write final : public Operation {
     wire::append_bytes(PutRequest::kKeyFieldNumber, request_.key, message);
     if (!body_.empty()) wire::append_bytes(PutRequest::kValueFieldNumber, body_, message);
     wire::append_number(PutRequest::kLeaseFieldNumber, lease_, message);
+    if (request_.keeps_lease)
+      wire::append_number(PutRequest::kIgnoreLeaseFieldNumber, std::int64_t{1}, message);
     return message;
   }
 

@@ -2,6 +2,7 @@
 
 import http.client
 import json
+from collections.abc import Callable
 from typing import Any
 
 import grpc
@@ -72,10 +73,13 @@ class Http:
         self._connection = http.client.HTTPConnection("127.0.0.1", port, timeout=SECONDS_MAX)
 
     def __call__(self, verb: str, path: str, body: bytes | None = None,
-                 until: bytes | None = None, **headers: str) -> bytes:
-        """Returns the body, or with `until` the first line that contains these bytes."""
+                 until: bytes | None = None, meanwhile: Callable[[], object] = lambda: None,
+                 **headers: str) -> bytes:
+        """Returns the body, or with `until` the first line that contains these bytes. `meanwhile`
+        runs between the request and the response."""
         self._connection.request(
             verb, path, body, {name.replace("_", "-"): value for name, value in headers.items()})
+        meanwhile()
         response = self._connection.getresponse()
         if response.status >= 300:
             raise Failure(f"{verb} {path}: {response.status} {response.read()[:200]!r}")

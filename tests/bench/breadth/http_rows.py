@@ -31,6 +31,22 @@ def leased_key(bench: Bench) -> bytes:
     return bench.put(value=bench.inputs.value, lease=bench.lease())
 
 
+def wait_for_key(bench: Bench, prefix: bytes) -> None:
+    bench.http("GET", b"/kv/%skey?wait=60s" % prefix,
+               meanwhile=lambda: bench.put(prefix + b"key", bench.inputs.value))
+
+
+def watch_for_key(bench: Bench, prefix: bytes) -> None:
+    key = prefix + b"key"
+    revision = int(bench.api("KV/Range", key=key)["header"]["revision"])
+    bench.put(key, bench.inputs.value)
+    bench.api("Watch/Watch", create_request={"key": key, "start_revision": revision + 1}, until=key)
+
+
+def get_with_ttl(bench: Bench, key: bytes) -> None:
+    bench.api("Lease/LeaseTimeToLive", ID=int(bench.api("KV/Range", key=key)["kvs"][0]["lease"]))
+
+
 def v2(bench: Bench, verb: str, key: bytes, **form: Any) -> Any:
     path, encoded = "/v2/keys/" + key.decode(), urllib.parse.urlencode(form)
     if verb in ("PUT", "POST"):
@@ -89,6 +105,13 @@ PLAIN_ROWS = [
     Row("GET /kv/PREFIX", get(b"/kv/%s?prefix" % STORE), LIST),
     Row("GET /kv/PREFIX, keys", get(b"/kv/%s?prefix&keys_only" % STORE),
         gateway("KV/Range", **span(STORE), keys_only=True)),
+    Row("GET /kv/PREFIX?depth=1", get(b"/kv/%s?depth=1" % STORE),
+        gateway("Inspect/List", prefix=STORE, separator=b"/")),
+    Row("GET /kv/KEY?wait", prepared(Bench.prefix, wait_for_key),
+        Floor("gateway's Range and Watch", prepared(Bench.prefix, watch_for_key)), writes=True),
+    Row("GET /kv/KEY?ttl",
+        prepared(leased_key, lambda bench, key: bench.http("GET", b"/kv/%s?ttl" % key)),
+        Floor("gateway's Range and LeaseTimeToLive", prepared(leased_key, get_with_ttl))),
     Row("GET /kv/PREFIX, a watch of its history", unprepared(lambda bench: bench.http(
         "GET", b"/kv/%s?prefix&watch&after=%d" % (STORE, bench.kept["before the load"]),
         until=LAST)), Floor("gateway's Watch", api_rows.REPLAY.way)),
@@ -97,6 +120,9 @@ PLAIN_ROWS = [
     Row("PUT /kv/KEY?ttl",
         unprepared(lambda bench: bench.http("PUT", "/kv/key?ttl=3600", bench.inputs.value)),
         Floor("gateway's LeaseGrant and Put", unprepared(put_with_lease)), writes=True),
+    Row("PUT /kv/KEY?ttl=keep", prepared(leased_key, lambda bench, key: bench.http(
+        "PUT", b"/kv/%s?ttl=keep" % key, bench.inputs.value)),
+        gateway("KV/Put", key=leased_key, value=api_rows.value, ignore_lease=True), writes=True),
     Row("PUT /kv/KEY?refresh",
         prepared(leased_key, lambda bench, key: bench.http("PUT", b"/kv/%s?refresh" % key)), RENEW),
     Row("DELETE /kv/KEY", prepared(lambda bench: bench.put(value=bench.inputs.value),

@@ -83,6 +83,9 @@ class OpenApiTest(MemberCase):
         self.check(200, "PUT", "/kv/a?ttl=60", b"2")
         self.check(200, "PUT", "/kv/a?refresh")
         self.check(404, "PUT", "/kv/none?refresh")
+        self.check(200, "PUT", "/kv/a?ttl=keep", b"3")
+        self.check(404, "PUT", "/kv/none?ttl=keep", b"3")
+        self.check(201, "PUT", "/kv/folder/key", b"1")
         self.check(409, "PUT", "/kv/%FF?refresh")
         self.check(201, "PUT", "/kv/object", b"k8s:enc:aescbc:v1:key1:...")
         self.check(200, "GET", "/kv/object?decode")
@@ -91,9 +94,10 @@ class OpenApiTest(MemberCase):
         self.check(413, "PUT", "/kv/a", b"v" * 1001)
         self.check(415, "PUT", "/kv/a", b"1", content_encoding="gzip")
         for method in ("GET", "HEAD"):
-            for path in ("/kv/a", "/kv/", "/kv/?limit=1&keys_only", "/kv/none/"):
+            for path in ("/kv/a", "/kv/", "/kv/?limit=1&keys_only", "/kv/none/", "/kv/a?ttl",
+                         "/kv/?depth=1", "/kv/?depth=1&limit=1", "/kv/a?wait=1m"):
                 self.check(200, method, path)
-            self.check(304, method, "/kv/a", if_none_match="*")
+            self.check(304, method, "/kv/a?ttl", if_none_match="*")
             self.check(404, method, "/kv/none")
         self.check(404, "DELETE", "/kv/none")
         self.check(200, "DELETE", "/kv/%FF")

@@ -85,8 +85,7 @@ void Watcher::on_message(const std::string& bytes) {
                                 ? response->header().revision()
                                 : response->events().rbegin()->kv().mod_revision();
   if (!events_.created) request_.set_start_revision(std::max(request_.start_revision(), seen + 1));
-  const bool is_periodic = response->events().empty() && response->watch_id() != kAllWatchesId;
-  if (!is_periodic || request_.progress_notify()) events_.response(*response, {});
+  events_.response(*response, {});
 }
 
 // The server refused to create the watch. `reason` is a whole error, as Go's gRPC prints it:

@@ -47,9 +47,9 @@ class Show {
         command_{std::move(command)},
         keys_{range_in_words(request.key(), request.range_end())},
         checkpoint_{checkpoint},
-        shows_progress_{checkpoint == nullptr || request.progress_notify()},
+        shows_progress_{request.progress_notify()},
         watcher_{client,
-                 sent(request),
+                 request,
                  {.response = [this](const pb::WatchResponse& response, const Error& error) {
                    enqueue(response, error);
                  }}} {
@@ -72,10 +72,6 @@ class Show {
     Error error;
     std::int64_t skipped_revision = 0;  // instead of a message: its events do not match the pattern
   };
-  [[nodiscard]] pb::WatchCreateRequest sent(pb::WatchCreateRequest request) const {
-    if (checkpoint_ != nullptr) request.set_progress_notify(true);
-    return request;
-  }
   void enqueue(const pb::WatchResponse& response, const Error& error);
   Outcome<> show(const Response& response);
   Outcome<> record(const pb::WatchResponse& response);
@@ -90,7 +86,7 @@ class Show {
   const std::vector<std::string> command_;
   const std::string keys_;        // for messages
   Checkpoint* const checkpoint_;  // null without --resume
-  const bool shows_progress_;
+  const bool shows_progress_;     // the periodic notifications, which every watch gets
   std::deque<Response> waiting_;  // the command runs for the first response's events
   bool is_first_shown_ = false;
   int events_done_ = 0;  // of the first response
@@ -162,8 +158,10 @@ Outcome<> Show::show(const Response& response) {
   }
   std::string heading;
   if (is_progress(response.message)) {
-    const bool is_own = checkpoint_ != nullptr && response.message.watch_id() == kAllWatchesId;
-    if (is_own || !shows_progress_) return {};
+    // With --resume, the progress requests are our own. Otherwise the user has typed them.
+    const bool is_periodic = response.message.watch_id() != kAllWatchesId;
+    const bool is_wanted = is_periodic ? shows_progress_ : checkpoint_ == nullptr;
+    if (!is_wanted) return {};
     if (context_.flags().output.write_out != kNdjsonFormat) {
       heading = fmt::format("progress notify: {}\n", response.message.header().revision());
     }

@@ -189,7 +189,7 @@ class OfQuorate(LostMember, LongCase):
             server.ask("kv/compaction", {"revision": server.put("other")})
         server.put("election/1", "second")
         listener.await_text("second")
-        self.assertEqual(listener.said().split()[1::2], ["first", "second"])
+        self.assertEqual(listener.said().count("first\n"), 1)
 
     def test_a_quiet_watch_stays_ahead_of_compactions(self):
         server = self.single("--watch-progress-notify-interval=200ms")

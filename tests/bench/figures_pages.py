@@ -105,7 +105,7 @@ def headlines(caption: str, tables: str) -> str:
                        *(first[name] for name in HEADLINES if name in first)])
     text = f"{caption}\n{with_footnotes(table)}"
     if losses := [f"*{row.split(' | ')[0][2:]}*" for row in rows if LOSS.search(row)]:
-        text += ("\nOf [all benchmarks](docs/performance.md), etcd is ahead in these: "
+        text += ("\nOf [the main benchmarks](docs/performance.md), etcd is ahead in these: "
                  f"{'; '.join(losses)}.\n")
     return text
 

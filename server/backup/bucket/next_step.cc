@@ -146,10 +146,7 @@ Step last_step(const UploadState& state) {
 
 Step next_step(const UploadState& state) {
   if (state.is_stopping) return last_step(state);
-  const Note uploader = uploader_of(state);
-  const bool is_chosen = uploader.member == state.policy.member;
-  // Release 0.2 overlooks most losses, but it repairs one that a peer declares.
-  const bool is_responsible = is_chosen || !uploader.verifies;
+  const bool is_responsible = is_uploader(state);
   if (may_list(state) && is_listing_due(state, is_responsible)) return Step::list;
   if (should_fill_gap(state) && may_upload(state) && has_own_fresh_listing(state) &&
       state.changes.is_ready(state.seen.now)) {
@@ -161,9 +158,9 @@ Step next_step(const UploadState& state) {
   const bool needs_history =
       phase == Phase::no_history ||
       (phase == Phase::diverged && check.ended <= state.seen.now - kDivergenceWait);
-  if (needs_history && is_chosen && has_heard_peers(state)) return Step::begin_history;
+  if (needs_history && has_heard_peers(state)) return Step::begin_history;
   if (phase == Phase::lost && has_heard_peers(state)) return Step::declare_loss;
-  if (!is_chosen || !may_upload(state)) return Step::wait;
+  if (!may_upload(state)) return Step::wait;
   if (is_retention_due(state, check)) return Step::remove_expired;
   if (has_gap(state) && may_skip_gap(state, check)) return Step::skip_gap;
   if (are_changes_due(state)) return Step::upload_changes;

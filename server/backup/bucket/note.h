@@ -96,12 +96,11 @@ struct Note {
   Progress progress{};
   std::vector<KnownStart> starts{};  // the oldest first
   Machine machine{};                 // only in the spool
-  // Since release 0.3.
+  // Release 0.10 reads `verifies` and `tells_uploads`, so a note for a peer sets both.
   bool verifies = false;
   std::optional<Duration> verified_ago{};  // when a listing last verified `progress`
   bool wants_listing = false;              // from the uploader
   bool is_inconsistent = false;            // the member's last listing did not verify `progress`
-  // Since release 0.4.
   std::uint32_t recipients = 0;
   bool tells_uploads = false;
   Uploads uploads{};

@@ -50,7 +50,7 @@ bool drop_up_to_archived(std::vector<Stored>& objects) {
 // the copy has met the writer of that object, or else only up to index 100.
 bool is_own(const Stored& object, const std::vector<Note>& notes) {
   const auto writer = std::ranges::find(notes, object.writer, &Note::start);
-  if (writer != notes.end() && writer->tells_uploads) return writer->uploads.may_include(object);
+  if (writer != notes.end()) return writer->uploads.may_include(object);
   return std::ranges::any_of(notes, [&](const Note& note) {
     return std::ranges::any_of(note.starts, [&](const KnownStart& each) {
       return each.start == object.writer && object.end.index <= each.last;

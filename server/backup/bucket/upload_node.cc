@@ -234,7 +234,6 @@ void UploadNode::hear(const Note& peer, std::optional<Clock::Steady> asked_at) {
   const Progress before = state_.progress;
   learn(peer.progress);
   if (state_.progress.end > before.end) state_.bucket.checked_end = state_.progress.end;
-  if (!peer.verifies) return;
   std::optional<Clock::Steady> time;
   if (peer.verified_ago) time = asked_at.value_or(state_.seen.now) - *peer.verified_ago;
   if (!before.has_same_objects(state_.progress)) {

@@ -3,7 +3,7 @@
 //   key                the rows of the table `revisions`; see mvcc/stored_form.h
 //   meta, lease, ...   the buckets of the same names; consistent_index and term as 8 bytes,
 //                      big-endian
-//   v2                 the v2 store, if it has any keys; see v2/store/stored_node.h
+//   v2                 the v2 store, if it has any keys; see server/v2store/stored_node.h
 #pragma once
 
 #include <atomic>

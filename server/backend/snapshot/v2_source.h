@@ -1,4 +1,4 @@
-// Supplies the v2 store's nodes for a snapshot's bucket `v2`; see v2/store/stored_node.h.
+// Supplies the v2 store's nodes for a snapshot's bucket `v2`; see server/v2store/stored_node.h.
 #pragma once
 
 #include <atomic>

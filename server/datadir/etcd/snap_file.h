@@ -2,7 +2,7 @@
 //
 //   file = protobuf: 1 the CRC-32C of field 2, 2 raftpb.Snapshot
 //
-// The data of the raftpb.Snapshot is the v2 store; see v2/store/document/document.h.
+// The data of the raftpb.Snapshot is the v2 store; see server/v2store/document/document.h.
 #pragma once
 
 #include <string>

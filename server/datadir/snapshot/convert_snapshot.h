@@ -10,9 +10,9 @@
 
 namespace quorate::datadir {
 
-// `document` is the v2 store that came with the snapshot; see v2/store/document/document.h. `go_on`
-// is called periodically, and an error from it stops the work. Afterwards the backend's file is
-// durable, but its directory entry is not. Backend failures throw SqliteError.
+// `document` is the v2 store that came with the snapshot; see server/v2store/document/document.h.
+// `go_on` is called periodically, and an error from it stops the work. Afterwards the backend's
+// file is durable, but its directory entry is not. Backend failures throw SqliteError.
 Status convert_snapshot(const std::filesystem::path& etcd_file, const std::string& document,
                         const raft::SnapshotMeta& snapshot, const std::filesystem::path& backend,
                         FunctionRef<Status()> go_on);

@@ -27,8 +27,9 @@ namespace quorate::datadir {
 // Thread: one thread. Memory use does not grow with the snapshot.
 class SnapshotReceiver {
  public:
-  // `document` is the v2 store that comes with etcd's format; see v2/store/document/document.h.
-  // Calls fail soon after any thread sets `is_cancelled`. The flag must outlive this receiver.
+  // `document` is the v2 store that comes with etcd's format; see
+  // server/v2store/document/document.h. Calls fail soon after any thread sets `is_cancelled`. The
+  // flag must outlive this receiver.
   SnapshotReceiver(const Layout& place, raft::SnapshotMeta snapshot, replica::SnapshotFormat format,
                    std::string document, const std::atomic<bool>& is_cancelled);
   ~SnapshotReceiver();  // removes an unfinished snapshot

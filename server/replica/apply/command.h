@@ -1,6 +1,6 @@
 // A command is one request as a log entry: the caller's identity and the request. The request's
 // bytes go into the entry unchanged, and are parsed only once. Requests of the v2 API have their
-// own entry format: see v2/store/command.h.
+// own entry format: see server/v2store/command.h.
 #pragma once
 
 #include <memory>

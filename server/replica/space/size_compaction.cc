@@ -141,7 +141,7 @@ SizeDecision decide_by_size(const StoreUse& use, const MeasuredHistory& history)
   for (const Limit limit : kAllLimits) {
     const std::optional<Revision> at = cut_for(use, limit, history);
     if (at > history.in_file.newest()) {
-      decision.admits_one |= limit == Limit::quota;
+      decision.admits_one |= limit == Limit::quota && use.is_pressing(limit);
     } else if (at > decision.compact_at) {
       decision.compact_at = at;
       decision.limit = limit;

@@ -119,6 +119,22 @@ class DiskTest(SmallDiskCase, AccessCase):
         update(caller, 40)
         self.assertGreater(compacted(member), 0)
 
+    def test_another_programs_file_costs_history_only_after_puts(self):
+        member = form([self.on_disk("a", 200, BY_SIZE, f"--wal-segment-bytes={MEGABYTE}")])[0]
+        member.start()
+        caller = self.anonymous(member)
+        update(caller, 50)
+        member.ask("inspect/usage", {})  # waits until its backend has the writes
+        for megabytes in (36, 33, 30):
+            def is_measured():
+                take_space(member, leave=(50 + megabytes) * MEGABYTE)  # 50 are the reserve
+                return member.metric("quorate_disk_available_bytes") <= (megabytes + 1) * MEGABYTE
+            wait_for("the member has measured its disk", is_measured)
+        update(caller, 2)
+        self.assertLessEqual(compacted(member), 0)
+        update(caller, 16)
+        wait_for("the history yields", lambda: compacted(member) > 0)
+
     def test_gaps_are_repacked_for_a_small_disk_far_below_the_quota(self):
         """Every other row is deleted, so the pages stay half full."""
         member = form([self.on_disk("a", DISK_MEGABYTES, BY_SIZE)])[0]

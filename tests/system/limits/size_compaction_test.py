@@ -155,6 +155,22 @@ class SizeCompactionTest(AccessCase):
                              revision=deleted["header"]["revision"] - 1)
         self.assertEqual(before["count"], PER_QUOTA * 40 // 100)
 
+    def test_a_delete_in_many_steps_stays_until_puts_take_a_third_of_the_space(self):
+        member = self.single(*BY_SIZE)
+        caller = self.anonymous(member)
+        count = PER_QUOTA * 78 // 100
+        insert(caller, count)
+        wait_for("the member has measured its history",
+                 lambda: overview(member).get("full_of_live_data"))
+        for number in range(count // 2):
+            caller.call("KV/DeleteRange", key=b"live/%d" % number)
+        wait_for("it has measured again", lambda: not overview(member).get("full_of_live_data"))
+        update(caller, PER_QUOTA * 6 // 100)
+        flush(member)
+        self.assertEqual(caller.call("KV/Range", key=b"live/0", revision=count + 1)["count"], 1)
+        update(caller, PER_QUOTA * 6 // 100)
+        member.await_line("completed auto size compaction")
+
     def test_tombstones_do_not_keep_an_emptied_store_full(self):
         member = self.single(*BY_SIZE)
         caller = self.anonymous(member)

@@ -193,7 +193,7 @@ TEST_CASE("a delete in any number of steps stays until puts have taken a third o
     };
     CHECK_FALSE(compacts_after(0));
     CHECK_FALSE(compacts_after(59));
-    CHECK(compacts_after(60));
+    CHECK(compacts_after(64));
     CHECK(compacts_after(0, 200));
   }
 }
@@ -405,7 +405,9 @@ TEST_CASE("gaps count against the quota only if they are too small for a repack"
 
 TEST_CASE("a waiting put goes on as the compaction deletes rows") {
   FullMember member;
-  member.compact(2);
+  member.backend.size.used_bytes = FullMember::kQuota;
+  member.remove("old");
+  member.compact(3);
   const auto put = member.put("new", std::string(1000, 'v'));
   for (const std::int64_t deleted_bytes : {0, 1000, 1400}) {
     member.replica->set_backend_size(

@@ -17,6 +17,7 @@
 #include "server/v2/login.h"
 #include "server/v2/respond.h"
 #include "server/v2store/auth/access.h"
+#include "server/v2store/auth/guests.h"
 #include "server/v2store/event_json.h"
 #include "server/v2store/namespaces.h"
 
@@ -147,10 +148,20 @@ class KeyCall final : public BodyCall {
       self->note_user(login);
       const std::optional<Visitor>& visitor = *login;
       if (visitor && self->permits(*visitor)) return self->carry_out(*visitor);
-      const bool is_closed = (!visitor || visitor->is_guest()) && !serves_guests(self->context());
-      const std::string cause{is_closed ? kClosedToGuests : "Insufficient credentials"};
-      respond(self->context(), self->exchange(), {FailureCode::unauthorized, cause, {}});
+      respond(self->context(), self->exchange(),
+              {FailureCode::unauthorized, self->cause_of_denial(visitor), {}});
     });
+  }
+
+  // Recipes for etcd rely on its role guest, which may read all keys at first.
+  [[nodiscard]] std::string cause_of_denial(const std::optional<Visitor>& visitor) const {
+    const bool is_guest = visitor && visitor->is_guest();
+    if ((!visitor || is_guest) && !serves_guests(context())) return std::string{kClosedToGuests};
+    if (is_guest && reads() && v2store::has_guest_without_reads(context().v2_store())) {
+      return "Insufficient credentials: the role guest may read no key. Log in, or let root run "
+             "`quoratectl --v2 role grant guest --path '/*' --read`";
+    }
+    return "Insufficient credentials";
   }
 
   // As in Go, the body's parameters come first. A body that is not a form is ignored.

@@ -170,6 +170,20 @@ std::string pattern_error(const Options& options) {
   return kinds == 1 ? "" : "Please specify exactly one of --read, --write or --readwrite";
 }
 
+// Recipes for etcd revoke only the guest's writes, and rely on its reads. Without root's login, the
+// role cannot be read, but the refusal of a guest's read then names the grant.
+void warn_of_guest_without_reads(const Request& request, Session& session) {
+  const auto role = get_role(session.cluster(), "guest", session.until());
+  if (role && !role->read.empty()) return;
+  if (!role) {
+    const auto read =
+        session.cluster().ask({.method = "GET", .path = "/v2/keys/"}, session.until());
+    if (!read || read->status != 401 || read->body.find("role grant") == std::string::npos) return;
+  }
+  request.err() << "Warning: clients without credentials may read no key. To let them, run "
+                   "`quoratectl --v2 -u root role grant guest --path '/*' --read`.\n";
+}
+
 Outcome<> change_patterns(const Request& request, Change change) {
   const Options& options = request.options;
   if (const std::string error = pattern_error(options); !error.empty()) {
@@ -183,8 +197,11 @@ Outcome<> change_patterns(const Request& request, Change change) {
   Role patterns{subject->name, {}, {}};
   if (!options.boolean("write")) patterns.read = {options.text("path")};
   if (!options.boolean("read")) patterns.write = {options.text("path")};
-  return report(request, change_role(subject->cluster(), change, patterns, subject->until),
-                fmt::format("Role {} updated", subject->name));
+  const auto done = change_role(subject->cluster(), change, patterns, subject->until);
+  if (done && change == Change::revoke && subject->name == "guest" && options.boolean("write")) {
+    warn_of_guest_without_reads(request, *subject->session);
+  }
+  return report(request, done, fmt::format("Role {} updated", subject->name));
 }
 Outcome<> run_role_grant(const Request& request) {
   return change_patterns(request, Change::grant);
@@ -199,8 +216,9 @@ Outcome<> switch_all(const Request& request, bool is_on) {
   if (!request.words().empty()) return plain_failure(kExitError, "No arguments accepted");
   const auto session = Session::open(request);
   if (!session) return session.error();
-  return report(request, switch_auth((*session)->cluster(), is_on, (*session)->until()),
-                is_on ? "Authentication Enabled" : "Authentication Disabled");
+  const auto done = switch_auth((*session)->cluster(), is_on, (*session)->until());
+  if (done && is_on) warn_of_guest_without_reads(request, **session);
+  return report(request, done, is_on ? "Authentication Enabled" : "Authentication Disabled");
 }
 Outcome<> run_auth_enable(const Request& request) {
   return switch_all(request, true);

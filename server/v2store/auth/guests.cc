@@ -1,5 +1,6 @@
 #include "server/v2store/auth/guests.h"
 
+#include "server/v2store/auth/records.h"
 #include "server/v2store/namespaces.h"
 #include "server/v2store/path.h"
 
@@ -20,6 +21,12 @@ bool has_event_of_key(const History& history) {
 bool has_authentication(const Store& store) {
   const Node* node = store.tree().find("/2/enabled");
   return node != nullptr && node->value.view() == "true";
+}
+
+bool has_guest_without_reads(const Store& store) {
+  const Node* node = store.tree().find("/2/roles/guest");
+  const auto guest = node != nullptr ? parse_role(node->value.view()) : std::nullopt;
+  return guest && (!guest->role.permissions.read || guest->role.permissions.read->empty());
 }
 
 bool is_used(const Store& store) {

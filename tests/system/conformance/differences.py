@@ -532,6 +532,8 @@ WRONG_RESULTS = [
 PAGES = [
     Accepted("guarded_http/Host *", "body", "the page for a refused Host has our own words",
              quorate="*--host-whitelist*", when_etcd={"status": "HTTP/1.1 421 *"}),
+    Accepted("v2_recorded/a guest", "body*", "the refusal names the grant that lets guests read",
+             quorate="*role grant guest*"),
 ]
 
 DIFFERENCES = [

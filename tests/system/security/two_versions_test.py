@@ -144,6 +144,25 @@ class GuestRoleTest(MemberCase):
         self.assertEqual(self.statuses_of_a_guest(), [401, 401])
         self.as_root("role remove guest")
 
+    def test_the_commands_and_the_refusal_name_the_grant_while_guests_cannot_read(self):
+        grant = "role grant guest --path '/*' --read"
+
+        def names_grant(line):
+            done = ctl(self.server, "--v2", *line.split())
+            self.assertEqual(done.returncode, 0, done.stderr)
+            return grant in done.stderr
+        revoke = "-u root:two role revoke guest --path /* --write"
+        self.assertTrue(names_grant(revoke))
+        self.assertIn(grant, send(self.server.port, "GET", "/v2/keys/a")[1])
+        self.assertNotIn(grant, send(self.server.port, "PUT", "/v2/keys/a")[1])
+        for login in ("", "-u root:two"):
+            self.as_root("auth disable")
+            self.assertTrue(names_grant(f"{login} auth enable"))
+        self.as_root("role grant guest --path /public/* --read", "auth disable")
+        self.assertFalse(names_grant("auth enable"))
+        self.assertFalse(names_grant(revoke))
+        self.assertNotIn(grant, send(self.server.port, "GET", "/v2/keys/a")[1])
+
     def test_other_revocations_without_an_effect_still_fail(self):
         self.as_root("role grant guest --path /* --rw", "role add app",
                      "role grant app --path /a --rw")

@@ -53,8 +53,9 @@ void Presence::run_on_thread(const std::function<void()>& work) {
 void Presence::serve(const Runtime& main, const Listeners& bound, std::promise<void>& listening) {
   std::optional<Runtime> runtime;
   NoMemberYet others;
-  Routes for_clients{Side::clients, http_policy(main.config), [this] { return report_; }, others};
-  Routes for_peers{Side::peers, http_policy(main.config), [this] { return report_; }, others};
+  const http::Policy policy = http_policy(main.config, main.log);
+  Routes for_clients{Side::clients, policy, [this] { return report_; }, others};
+  Routes for_peers{Side::peers, policy, [this] { return report_; }, others};
   std::optional<Listeners> listeners;
   try {
     listeners_ = &listeners.emplace(runtime.emplace(main.config, main.clock, main.log), bound);

@@ -1,10 +1,12 @@
 // What an operator allows on the HTTP side of the client port.
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "common/log/log.h"
 #include "server/net/http.h"
 
 namespace quorate::http {
@@ -20,6 +22,9 @@ struct Policy {
   std::vector<std::string> hosts{"*"};  // --host-whitelist: host names allowed without TLS
   std::vector<std::string> own_hosts;   // of the member's advertised URLs
   bool has_gateway = true;              // --enable-grpc-gateway
+  Log log{};                            // for the refusals of browsers
+  // No refusal is logged until then. Each thread has its own copy of the policy.
+  mutable std::chrono::steady_clock::time_point quiet_until{};
 
   [[nodiscard]] bool allows_all_origins() const;
   // "*" names no origin and no host. The member's own hosts count as named.

@@ -7,6 +7,10 @@
 
 #include <boost/algorithm/string/predicate.hpp>
 
+#include "common/text/comma_list.h"
+#include "common/text/go_text.h"
+#include "common/text/shell_word.h"
+#include "common/text/url.h"
 #include "server/http/forwarding_exchange.h"
 
 namespace quorate::http {
@@ -37,14 +41,41 @@ bool is_origin_of_host(std::string_view origin, const net::RequestHead& head) {
 }
 
 // A site can point its own name at this server (DNS rebinding). Its pages then have the server's
-// origin. With TLS, the browser would reject the server's certificate for that name.
+// origin. With TLS, the browser would reject the server's certificate for that name. That holds for
+// a proxy's TLS too: a page from an https origin can make no request without TLS.
 bool may_be_rebound(const net::RequestHead& head, const Policy& policy) {
-  if (head.peer->is_tls) return false;
+  if (head.peer->is_tls || head.headers->find("origin").starts_with("https:")) return false;
   const std::string host{host_of(head.authority)};
   if (host == "localhost" || policy.names_host(host)) return false;
   in6_addr address{};
   return inet_pton(AF_INET, host.c_str(), &address) != 1 &&
          inet_pton(AF_INET6, host.c_str(), &address) != 1;
+}
+
+// The flag's value for a shell. A JSON log or error would escape double quotes.
+std::string with_item(std::vector<std::string> list, std::string_view item) {
+  list.emplace_back(item);
+  const std::string value = join_commas(list);
+  std::string word = shell_word(value);
+  return word == '"' + value + '"' && value.find('\'') == value.npos ? "'" + value + "'" : word;
+}
+
+std::string advice_for_host(std::string_view authority, const Policy& policy) {
+  return "without TLS, a browser may use this server only at an IP address, at localhost, or at a "
+         "known host name; to add this name, start the server with --host-whitelist " +
+         with_item(policy.hosts.empty() ? Policy{}.hosts : policy.hosts, host_of(authority));
+}
+
+// A browser leaves out the default port, which --cors needs. A link, an image, a file or an
+// extension has no origin that --cors could name.
+std::string advice_for_origin(std::string_view origin, const Policy& policy) {
+  std::string message =
+      "a page from another site may use this server only if --cors names its origin";
+  std::string url{origin};
+  if (!Url::parse(url)) url += origin.starts_with("https:") ? ":443" : ":80";
+  if (!Url::parse(url)) return message;
+  return message + "; if you trust this page, start the server with --cors " +
+         with_item(policy.allows_all_origins() ? Policy{}.origins : policy.origins, url);
 }
 
 class ProtectedExchange final : public ForwardingExchange {
@@ -86,15 +117,24 @@ Sender sender_of(const net::RequestHead& head, const Policy& policy) {
   return may_be_rebound(head, policy) ? Sender::unknown_host : Sender::browser;
 }
 
-std::string_view refusal_of(Sender sender) {
-  if (sender == Sender::other_site) {
-    return "a page from another site may use this server only if --cors names its origin";
+std::string report_refusal(const net::RequestHead& head, Sender sender, const Policy& policy,
+                           std::string_view reason) {
+  constexpr std::size_t kNameBytesMax = 300;  // a host name has at most 253
+  constexpr std::chrono::seconds kLogInterval{10};
+  const std::string_view host = head.authority.substr(0, kNameBytesMax);
+  const std::string_view origin = head.headers->find("origin").substr(0, kNameBytesMax);
+  std::string message{reason};
+  if (message.empty()) {
+    message = sender == Sender::unknown_host ? advice_for_host(host, policy)
+                                             : advice_for_origin(origin, policy);
   }
-  if (sender == Sender::unknown_host) {
-    return "without TLS, a browser may use this server only at an IP address, at localhost, or at "
-           "a known host name; add this name with --host-whitelist '*,NAME'";
+  message += " (the request has the host " + go_quoted(host) + " and " +
+             (origin.empty() ? "no origin" : "the origin " + go_quoted(origin)) + ")";
+  if (const auto now = std::chrono::steady_clock::now(); now >= policy.quiet_until) {
+    policy.quiet_until = now + kLogInterval;
+    policy.log.warn("refused a browser", {{"remote-addr", head.peer->address}, {"error", message}});
   }
-  return {};
+  return message;
 }
 
 net::ExchangePtr with_protective_headers(net::ExchangePtr exchange) {

@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "server/http/policy.h"
@@ -24,8 +25,14 @@ enum class Sender : std::uint8_t {
 // The "*" of --cors names no origin, and that of --host-whitelist no host.
 [[nodiscard]] Sender sender_of(const net::RequestHead& head, const Policy& policy);
 
-// The message of the 403 that this sender gets; empty if the sender is served.
-[[nodiscard]] std::string_view refusal_of(Sender sender);
+[[nodiscard]] inline bool is_refused(Sender sender) {
+  return sender == Sender::other_site || sender == Sender::unknown_host;
+}
+
+// Returns the message of the 403 for a refused sender, and logs it at a limited rate. The message
+// names the flag that admits the sender, unless `reason` says why none does.
+[[nodiscard]] std::string report_refusal(const net::RequestHead& head, Sender sender,
+                                         const Policy& policy, std::string_view reason = {});
 
 // These keep a browser from running, embedding or caching a response.
 inline constexpr std::array<net::HeaderLine, 4> kProtectiveHeaders{{

@@ -67,11 +67,12 @@ net::Limits connection_limits(const config::Config& config) {
 }
 
 // The URLs to listen on add no name, because their hosts are addresses or localhost.
-http::Policy http_policy(const config::Config& config) {
+http::Policy http_policy(const config::Config& config, const Log& log) {
   http::Policy policy{.origins = config.http.cors,
                       .hosts = config.http.host_whitelist,
                       .own_hosts = {},
-                      .has_gateway = config.http.enable_grpc_gateway};
+                      .has_gateway = config.http.enable_grpc_gateway,
+                      .log = log};
   const config::ClusterConfig& cluster = config.cluster;
   for (const auto* const urls : {&cluster.advertise_client_urls, &cluster.advertise_peer_urls}) {
     for (const Url& url : *urls) {

@@ -15,7 +15,7 @@
 namespace quorate {
 
 [[nodiscard]] net::Limits connection_limits(const config::Config& config);
-[[nodiscard]] http::Policy http_policy(const config::Config& config);
+[[nodiscard]] http::Policy http_policy(const config::Config& config, const Log& log);
 // The number of threads for client connections, in addition to the main thread.
 [[nodiscard]] std::size_t client_threads(const config::Config& config);
 [[nodiscard]] std::size_t request_bytes_max(const config::ClientLimits& limits);

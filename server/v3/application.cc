@@ -83,10 +83,10 @@ bool is_public(std::string_view path) {
 net::ResponderPtr refuse_page(const Services& services, const http::Policy& policy,
                               const net::RequestHead& head, http::Sender sender,
                               const net::ExchangePtr& exchange) {
-  const std::string_view why = http::refusal_of(sender);
-  if (why.empty() || policy.allows_all_origins()) return nullptr;
+  if (!http::is_refused(sender) || policy.allows_all_origins()) return nullptr;
+  const std::string why = http::report_refusal(head, sender, policy);
   audit_refusal(services, head, why);
-  return http::open_text_handler(exchange, 403, std::string{why} + "\n");
+  return http::open_text_handler(exchange, 403, why + "\n");
 }
 
 }  // namespace

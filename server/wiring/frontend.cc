@@ -85,13 +85,14 @@ Frontend::Frontend(Runtime& runtime, Listeners& listeners, v3::MethodTable& meth
       application_{v3::GrpcContext{services_, methods, runtime.metrics,
                                    request_bytes_max(runtime.config.limits) + kGrpcOverheadBytes,
                                    listeners.limits.body_timeout},
-                   http_policy(runtime.config), handler_sources(storage.backend(), cluster)},
+                   http_policy(runtime.config, runtime.log),
+                   handler_sources(storage.backend(), cluster)},
       peer_handlers_{services_, runtime.clock},
       raft_handlers_{cluster.transport(), peer_handlers_},
       metrics_handlers_{services_, application_.handlers()},
-      client_routes_{bootstrap::Side::clients, http_policy(runtime.config),
+      client_routes_{bootstrap::Side::clients, http_policy(runtime.config, runtime.log),
                      [&cluster] { return cluster.watch().report(); }, application_},
-      peer_routes_{bootstrap::Side::peers, http_policy(runtime.config),
+      peer_routes_{bootstrap::Side::peers, http_policy(runtime.config, runtime.log),
                    [&cluster] { return cluster.watch().report(); }, raft_handlers_} {
   cluster.add_to_dump(response_budget_.account());
   if (response_budget_.bytes_max() < runtime.config.limits.client_memory_bytes) {

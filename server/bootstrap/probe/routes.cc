@@ -34,10 +34,11 @@ net::ResponderPtr Routes::open(const net::RequestHead& head, net::ExchangePtr ex
     return route(head, std::move(exchange));
   }
   exchange = http::with_protective_headers(std::move(exchange));
-  std::string_view why = http::refusal_of(sender);
-  if (why.empty()) return route(head, std::move(exchange));
-  if (sender == http::Sender::other_site) why = "this route is for members, not for web pages";
-  return http::open_text_handler(std::move(exchange), 403, std::string{why} + "\n");
+  if (!http::is_refused(sender)) return route(head, std::move(exchange));
+  std::string_view reason;
+  if (sender == http::Sender::other_site) reason = "this route is for members, not for web pages";
+  return http::open_text_handler(std::move(exchange), 403,
+                                 http::report_refusal(head, sender, policy_, reason) + "\n");
 }
 
 net::ResponderPtr Routes::route(const net::RequestHead& head, net::ExchangePtr exchange) {

@@ -100,8 +100,9 @@ net::ResponderPtr open_route(const GrpcContext& context, const http::Policy& pol
   // The "*" of --cors does not open these routes, to which a browser sends remembered credentials.
   // The console's route reads no key, and is open wherever the console's other calls are.
   const bool is_open = head.path == kDecodePath && policy.allows_all_origins();
-  const std::string_view why = http::refusal_of(sender);
-  if (!why.empty() && !is_open) return refuse(403, std::string{why});
+  if (http::is_refused(sender) && !is_open) {
+    return refuse(403, http::report_refusal(head, sender, policy));
+  }
   if (head.path == kDecodePath) {
     if (head.method != "POST") return refuse(404, "this route is only for the console");
     Request request;

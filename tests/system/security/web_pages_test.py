@@ -6,6 +6,7 @@ The requests have the headers that browsers send. ui/other_sites_test.py uses a 
 import contextlib
 import http.client
 import re
+import shlex
 import ssl
 
 from support.access_table import read_table, requests_by_path
@@ -58,6 +59,7 @@ OWN_PAGES = {
     "a listed name": page("http://listed.test", "listed.test:80"),
     "the name of the client URL": page("http://own.test:1", "own.test:1"),
     "a proxy with TLS": page("https://proxy.test", "upstream", "same-origin"),
+    "a WebSocket through a proxy with TLS": page("https://proxy.test", "proxy.test"),
 }
 PROGRAMS = {
     "curl": {"User-Agent": "curl/8.14.1"},
@@ -116,7 +118,28 @@ class WebPagesTest(MemberCase):
             member = self.single(*flags, name=name)
             routes = self.routes(member, "client", "peer")
             self.check_refused(routes, OTHER_SITES, "--cors|for members")
-            self.check_refused(routes, REBOUND, r"--host-whitelist '\*,NAME'")
+            self.check_refused(routes, REBOUND, r"--host-whitelist '\*,[.\w]*other.test'")
+
+    def test_a_refusal_names_the_request_and_the_flag_that_admits_it(self):
+        member = self.single("--cors=http://panel.test:8080")
+        for headers in (page("https://proxy.test", "upstream:2379"),
+                        page("https://proxy.test:8443", "proxy.test"), page("http://[::1]"),
+                        page("http://db.test:2379", "db.test:2379")):
+            before = len(member.lines("refused a browser"))
+            text, = {head_of(member.port, "GET", "/v3/watch", headers | HANDSHAKE).text
+                     for _ in range(20)}
+            self.assertIn(f'host "{headers["Host"]}" and the origin "{headers["Origin"]}"', text)
+            flag = shlex.split(re.search(r"the server with (--\S+ \S+)", text)[1])
+            member.stop()
+            logged = member.lines("refused a browser")[before:]
+            self.assertEqual(logged[0]["error"], text.strip())
+            self.assertLess(len(logged), 10)
+            member.start(*flag)
+            for each in (headers, page("http://panel.test:8080")):
+                self.assertEqual(head_of(member.port, "GET", "/v3/watch", each | HANDSHAKE).status,
+                                 101)
+            member.stop()
+            member.start()
 
     def test_own_pages_get_the_protective_headers(self):
         member = self.single("--host-whitelist=*,listed.test",

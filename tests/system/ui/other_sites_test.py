@@ -129,7 +129,7 @@ class OtherSites(ConsoleCase):
 
     def test_the_console_at_an_unlisted_name_names_the_flag(self):
         self.tab.open(f"{self.url_at('unlisted.test')}/ui")
-        self.tab.sees("#notice", "--host-whitelist '*,NAME'")
+        self.tab.sees("#notice", "--host-whitelist '*,db.test,unlisted.test'")
 
 
 if __name__ == "__main__":

@@ -75,9 +75,10 @@ struct MemberState {
   std::int64_t size_in_use = 0;
   std::int64_t quota = 0;  // 0: none, or not known
   bool has_raised_nospace = false;
-  std::vector<std::string> ignored_protection{};  // the names of the settings
-  std::int64_t clients_shed = 0;                  // lately
-  quoratepb::OverviewResponse overview{};         // its own; empty if it has sent none, as etcd
+  std::vector<std::string> ignored_protection{};      // the names of the settings
+  std::vector<std::string> peer_port_open_despite{};  // "authentication", or a setting
+  std::int64_t clients_shed = 0;                      // lately
+  quoratepb::OverviewResponse overview{};             // its own; empty if it has sent none, as etcd
 
   [[nodiscard]] bool is_firsthand() const { return responds && !is_secondhand; }
   // Of the newest backup in its --backup-dir.

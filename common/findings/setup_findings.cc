@@ -89,6 +89,24 @@ void check_join_cas(const ClusterState& state, std::vector<Finding>& findings) {
        "Add --join-cacert with the CA of the members' --cert-file."});
 }
 
+// Only a remark: a firewall may guard the port, and turning on peer TLS passes through this state.
+void check_open_peer_ports(const ClusterState& state, std::vector<Finding>& findings) {
+  std::map<std::string, std::vector<std::string>> open;
+  for (const MemberState& member : state.members) {
+    for (const std::string& despite : member.peer_port_open_despite) {
+      open[despite].push_back(shown(member.name));
+    }
+  }
+  for (const auto& [despite, names] : open) {
+    findings.push_back(
+        {Health::healthy, "open-peer-port",
+         fmt::format("The peer port of {} checks no certificate, despite {}.", listed(names),
+                     shown(despite)),
+         "In a cluster of several members, anybody who reaches that port can read and change all "
+         "data. Use https peer URLs with --peer-trusted-ca-file, or a firewall."});
+  }
+}
+
 void check_bucket(const ClusterState& state, const MemberState& member,
                   const quoratepb::BucketView& bucket, std::vector<Finding>& findings) {
   constexpr std::int64_t kChangesLateSeconds = 60;
@@ -169,6 +187,7 @@ void check_audit(const MemberState& member, std::vector<Finding>& findings) {
 void add_setup_findings(const ClusterState& state, std::vector<Finding>& findings) {
   for (const MemberState& member : state.members) check_setup(member, findings);
   check_join_cas(state, findings);
+  check_open_peer_ports(state, findings);
   for (const MemberState& member : state.members) check_backup(state, member, findings);
   for (const MemberState& member : state.members) check_audit(member, findings);
 }

@@ -168,6 +168,9 @@ void take_metrics(std::string_view page, MemberState& member) {
   for (const Metric& metric : metrics_named(page, "quorate_protection_ignored")) {
     if (metric.count() > 0) member.ignored_protection.push_back(metric.label("setting"));
   }
+  for (const Metric& metric : metrics_named(page, "quorate_peer_port_open")) {
+    if (metric.count() > 0) member.peer_port_open_despite.push_back(metric.label("despite"));
+  }
   const auto term = gauge(page, "quorate_raft_last_term");
   const auto index = gauge(page, "quorate_raft_last_index");
   if (term && index) member.position = findings::LogPosition{*term, *index};

@@ -50,6 +50,14 @@ void make_member_dir(const datadir::Layout& place) {
   }
 }
 
+std::string problems_of_new_server(const config::Config& config) {
+  std::string problems;
+  for (const config::IgnoredProtection& each : config.auth.ignored) {
+    if (each.stops_new_server) problems += each.problem + ' ';
+  }
+  return problems;
+}
+
 // Call this only for a machine that would create a cluster: an upgrade or a repair must not stop
 // one. Call it before anything is stored, or the next start would count as one with data.
 void refuse_ignored_settings(const config::Config& config) {
@@ -59,10 +67,11 @@ void refuse_ignored_settings(const config::Config& config) {
         "snapshot with `quoratectl snapshot restore FILE --data-dir DIRECTORY`, or remove the "
         "variable"};
   }
-  if (config.auth.ignored.empty()) return;
-  std::string message = "a new server does not start without the protection that was asked for: ";
-  for (const config::IgnoredProtection& each : config.auth.ignored) message += each.problem + ' ';
-  throw std::runtime_error{message + "To serve without this protection, remove each such setting"};
+  const std::string problems = problems_of_new_server(config);
+  if (problems.empty()) return;
+  throw std::runtime_error{
+      "a new server does not start without the protection that was asked for: " + problems +
+      "To serve without this protection, remove each such setting"};
 }
 
 bool is_undecided(const std::vector<std::string>& versions) {
@@ -278,7 +287,8 @@ Probe Start::await_decision_as_listed(MemberId id, std::vector<Url> others,
   ProbeOptions options = options_;
   options.left_out = self.report.peer_urls;
   // With an ignored setting, a running cluster that the probe misses would stop the start.
-  const bool may_refuse = !config_.auth.ignored.empty() || config_.cluster.awaits_restore;
+  const bool may_refuse =
+      !problems_of_new_server(config_).empty() || config_.cluster.awaits_restore;
   const auto timeout = may_refuse ? kFullProbe : kQuickProbe;
   for (Pauses pauses{runtime_.log, "this member cannot start"};;) {
     Probe probe = probe_now(options, whom_to_ask(self), timeout);

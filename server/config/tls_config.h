@@ -22,6 +22,9 @@ struct TlsConfig {
   bool skip_client_san_verification = false;
 
   [[nodiscard]] bool has_certificate() const { return !cert_file.empty() || !key_file.empty(); }
+  [[nodiscard]] bool demands_certificate() const {
+    return client_cert_auth || !trusted_ca_file.empty();
+  }
 };
 
 enum class TlsVersion : std::uint8_t { any, tls12, tls13 };
@@ -37,11 +40,18 @@ struct TlsPolicy {
   std::uint64_t self_signed_cert_validity_years = 1;  // --self-signed-cert-validity
 };
 
-// A setting that asks for a login or for certificates, but has no effect.
+// A setting that asks for a login, for certificates or for backups, but has no effect.
 struct IgnoredProtection {
-  std::string setting;          // its name as it was written, without its value
-  std::string problem;          // a message that names the setting and the remedy
-  bool asks_for_login = false;  // then it is harmless while authentication is enabled
+  enum class Lack : std::uint8_t {
+    login,  // harmless while authentication is enabled
+    certificates,
+    peer_tls,  // a running cluster turns it on with the flags first, and with the URLs later
+    backups,
+  };
+  std::string setting;  // its name as it was written, without its value
+  std::string problem;  // a message that names the setting and the remedy
+  Lack lack = Lack::login;
+  bool stops_new_server = true;
 };
 
 struct AuthConfig {
@@ -51,7 +61,7 @@ struct AuthConfig {
   std::string root_password_file;
   // No flag: ETCD_ROOT_PASSWORD in the container image. Empty if there is a file.
   std::string root_password_variable;
-  // No flag: load() finds them. They stop a new server, and other members report them.
+  // No flag: load() finds them. A member that starts reports them.
   std::vector<IgnoredProtection> ignored;
 
   [[nodiscard]] bool has_root_password() const {

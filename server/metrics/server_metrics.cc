@@ -137,8 +137,14 @@ Server::Server(Registry& r)
       protection_ignored{
           r,
           "quorate_protection_ignored",
-          "1 if this setting asks for a login or for certificates but has no effect, 0 otherwise.",
+          "1 if this setting asks for a login, for certificates or for backups but has no effect, "
+          "0 otherwise.",
           {"setting"}},
+      peer_port_open{r,
+                     "quorate_peer_port_open",
+                     "1 if other machines reach the peer port without a certificate, despite "
+                     "authentication or this setting.",
+                     {"despite"}},
       audit_lines_lost{
           r, "quorate_audit_lines_lost_total",
           "Total number of audit log lines dropped because the output was full or slow."},

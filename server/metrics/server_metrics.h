@@ -58,6 +58,7 @@ struct Server {
   Gauge connections_shed_lately;     // quorate_client_connections_shed_lately
   Gauge root_password_unused;        // quorate_root_password_unused
   Family<Gauge> protection_ignored;  // quorate_protection_ignored: setting
+  Family<Gauge> peer_port_open;      // quorate_peer_port_open: despite
   Counter audit_lines_lost;          // quorate_audit_lines_lost_total
   Family<Gauge> certificate_expiry;  // quorate_certificate_expiry_timestamp_seconds: file, purpose
 

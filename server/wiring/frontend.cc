@@ -212,6 +212,9 @@ v3::HandlerSources Frontend::handler_sources(backend::Backend& backend, Cluster&
          inspector_.ignored_protection(services_.phase == v3::Phase::starting)) {
       metrics.server.protection_ignored.with({setting}).set(is_ignored ? 1 : 0);
     }
+    for (const auto& [despite, is_in_use] : inspector_.open_peer_port()) {
+      metrics.server.peer_port_open.with({despite}).set(is_in_use ? 1 : 0);
+    }
     metrics.server.unhealthy_voters.set(static_cast<double>(v3::unhealthy_voters(services_)));
     const net::Account& account = *response_budget_.account();
     metrics::Counter& shed = metrics.server.connections_shed;

@@ -9,10 +9,14 @@
 #include "proto/inspect.pb.h"
 #include "server/backend/read/value_sizes.h"
 #include "server/config/flags/changed_settings.h"
+#include "server/membership/reach.h"
 #include "server/runtime/part_settings.h"
+#include "server/v2store/auth/guests.h"
 
 namespace quorate {
 namespace {
+
+using Lack = config::IgnoredProtection::Lack;
 
 // A file of CAs may hold hundreds. These are the ones that end first.
 constexpr std::size_t kCertificatesPerFile = 8;
@@ -135,10 +139,26 @@ std::map<std::string, bool> Inspector::ignored_protection(bool is_starting) cons
   const bool is_open = !is_starting && !cluster_.replica().access().is_on();
   std::map<std::string, bool> settings;
   for (const config::IgnoredProtection& each : auth.ignored) {
-    settings[each.setting] = is_open || !each.asks_for_login;
+    if (each.lack != Lack::peer_tls) settings[each.setting] = is_open || each.lack != Lack::login;
   }
   if (!auth.root_password_file.empty()) settings["--root-password-file"] = is_open;
   return settings;
+}
+
+std::map<std::string, bool> Inspector::open_peer_port() const {
+  const config::Config& config = runtime_.config;
+  const auto is_closed = [&](const Url& url) {
+    return membership::is_local(url) || (url.is_tls() && config.peer_tls.demands_certificate());
+  };
+  if (std::ranges::all_of(config.listen.peer_urls, is_closed)) return {};
+  replica::Replica& replica = cluster_.replica();
+  std::map<std::string, bool> despite;
+  despite["authentication"] =
+      replica.access().is_on() || v2store::has_authentication(replica.state().v2_store());
+  for (const config::IgnoredProtection& each : config.auth.ignored) {
+    if (each.lack == Lack::peer_tls) despite[each.setting] = true;
+  }
+  return despite;
 }
 
 void Inspector::add_gauges(findings::MemberState& self) const {
@@ -148,6 +168,9 @@ void Inspector::add_gauges(findings::MemberState& self) const {
   if (self.has_slow_fsyncs) self.fsync_seconds = disk.wal_recent_fsync.value();
   for (const auto& [setting, is_ignored] : ignored_protection(self.is_starting)) {
     if (is_ignored) self.ignored_protection.push_back(setting);
+  }
+  for (const auto& [despite, is_open] : open_peer_port()) {
+    if (is_open) self.peer_port_open_despite.push_back(despite);
   }
 }
 

@@ -48,6 +48,9 @@ class Inspector final : public v3::Inspection {
   void add_gauges(findings::MemberState& self) const override;
   // For each setting that asks for protection and may have no effect: whether it has none now.
   [[nodiscard]] std::map<std::string, bool> ignored_protection(bool is_starting) const;
+  // For authentication and for each setting that asks for peer TLS: whether it is in use although
+  // other machines reach the peer port without a certificate.
+  [[nodiscard]] std::map<std::string, bool> open_peer_port() const;
 
  private:
   void read_files();

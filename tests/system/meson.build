@@ -228,6 +228,7 @@ process_tests = {
   'security/ignored_protection' : {'args' : with_ctl, 'timeout' : 180},
   'security/grants' : {},
   'security/late_follower' : {},
+  'security/open_peer_port' : {'args' : with_ctl, 'timeout' : 300},
   'security/peer_tls' : {},
   'security/revoked_clients' : {'args' : with_ctl, 'timeout' : 180},
   'security/revoked_logins' : {},

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <utility>
 
 #include "common/pack/age_keys.h"
 #include "common/text/spelling.h"
@@ -133,10 +134,13 @@ bool is_plain_and_local(const std::vector<Url>& urls) {
          std::ranges::all_of(urls, membership::is_local);
 }
 
+bool is_plain_and_reachable(const std::vector<Url>& urls) {
+  return std::ranges::none_of(urls, &Url::is_tls) && !is_plain_and_local(urls);
+}
+
 // True if the settings that the server has read leave out what `unread` asks for.
 bool lacks_protection(const Config& config, const UnreadSetting& unread) {
   const TlsConfig& tls = unread.is_for_peers ? config.peer_tls : config.client_tls;
-  const bool demands_certificate = tls.client_cert_auth || !tls.trusted_ca_file.empty();
   const std::vector<Url> client_urls = urls_for_clients(config);
   // A running cluster turns on peer TLS with the flags first, and with the URLs later.
   const bool is_exempt = unread.is_for_peers
@@ -147,15 +151,21 @@ bool lacks_protection(const Config& config, const UnreadSetting& unread) {
       return !config.auth.has_root_password();
     case Protection::login_or_certificate:
       return !config.auth.has_root_password() &&
-             !(demands_certificate && std::ranges::all_of(client_urls, &Url::is_tls));
+             !(tls.demands_certificate() && std::ranges::all_of(client_urls, &Url::is_tls));
     case Protection::certificate:
-      return !is_exempt && !demands_certificate;
+      return !is_exempt && !tls.demands_certificate();
     case Protection::ca:
       return !is_exempt && tls.trusted_ca_file.empty();
     case Protection::crl:
       return !is_exempt && tls.crl_file.empty();
     case Protection::allowed_names:
       return !is_exempt && tls.allowed_cns.empty() && tls.allowed_hostnames.empty();
+    case Protection::backup_dir:
+      return config.backup.dir.empty();
+    case Protection::backup_url:
+      return config.backup.url.empty();
+    case Protection::data_dir:
+      return false;  // load() looks at the directories
   }
   return true;
 }
@@ -163,12 +173,29 @@ bool lacks_protection(const Config& config, const UnreadSetting& unread) {
 // The flags that demand client certificates, although other machines connect only without TLS.
 // check_start() refuses a CRL and allowed names without one of these flags.
 std::vector<std::string> flags_without_tls(const Config& config) {
-  const std::vector<Url> urls = urls_for_clients(config);
-  if (std::ranges::any_of(urls, &Url::is_tls) || is_plain_and_local(urls)) return {};
+  if (!is_plain_and_reachable(urls_for_clients(config))) return {};
   std::vector<std::string> flags;
   if (config.client_tls.client_cert_auth) flags.emplace_back("--client-cert-auth");
   if (!config.client_tls.trusted_ca_file.empty()) flags.emplace_back("--trusted-ca-file");
   return flags;
+}
+
+using Lack = IgnoredProtection::Lack;
+
+Lack lack_of(Protection protection) {
+  if (protection == Protection::login || protection == Protection::login_or_certificate) {
+    return Lack::login;
+  }
+  const bool is_backup =
+      protection == Protection::backup_dir || protection == Protection::backup_url;
+  return is_backup ? Lack::backups : Lack::certificates;
+}
+
+// What a setting asks for, and the line in the server log if it has no effect.
+std::pair<std::string, const char*> words_for(Lack lack) {
+  if (lack == Lack::login) return {"a login", "a setting does not enable authentication"};
+  if (lack == Lack::backups) return {"backups", "a setting does not make the server take backups"};
+  return {"a check of certificates", "a setting does not make the server check certificates"};
 }
 
 }  // namespace
@@ -177,22 +204,35 @@ std::vector<IgnoredProtection> find_ignored_protection(const Config& config,
                                                        const UnreadSettings& unread,
                                                        const Log& log) {
   std::vector<IgnoredProtection> found;
-  const auto add = [&](const std::string& setting, bool is_login, const std::string& advice) {
+  const auto add = [&](const std::string& setting, Lack lack, const std::string& advice,
+                       bool stops_new_server = true) {
     if (std::ranges::count(found, setting, &IgnoredProtection::setting) > 0) return;
-    const std::string wanted = is_login ? "a login" : "a check of certificates";
-    found.push_back(
-        {setting, setting + " asks for " + wanted + ", but has no effect. " + advice, is_login});
-    log.warn(is_login ? "a setting does not enable authentication"
-                      : "a setting does not make the server check certificates",
-             {{"setting", setting}, {"advice", advice}});
+    const auto [wanted, warning] = words_for(lack);
+    found.push_back({setting, setting + " asks for " + wanted + ", but has no effect. " + advice,
+                     lack, stops_new_server});
+    log.warn(warning, {{"setting", setting}, {"advice", advice}});
   };
   for (const std::string& flag : flags_without_tls(config)) {
-    add(flag, false, "No client URL has TLS. Write https in --listen-client-urls.");
+    add(flag, Lack::certificates, "No client URL has TLS. Write https in --listen-client-urls.");
   }
+  const bool is_peer_port_plain = is_plain_and_reachable(config.listen.peer_urls);
+  const std::string no_peer_tls = "No peer URL has TLS. Write https in all peer URLs.";
+  if (is_peer_port_plain && config.peer_tls.demands_certificate()) {
+    // The CA alone has a use: it verifies the members that this one dials.
+    const bool is_explicit = config.peer_tls.client_cert_auth;
+    add(is_explicit ? "--peer-client-cert-auth" : "--peer-trusted-ca-file", Lack::peer_tls,
+        no_peer_tls, is_explicit);
+  }
+  const bool is_local = std::ranges::all_of(urls_for_clients(config), membership::is_local) &&
+                        std::ranges::all_of(config.listen.peer_urls, membership::is_local);
   for (const UnreadSetting& each : unread.all()) {
-    const bool is_login =
-        each.protection == Protection::login || each.protection == Protection::login_or_certificate;
-    if (lacks_protection(config, each)) add(each.name, is_login, each.advice);
+    if (is_peer_port_plain && each.is_for_peers && each.protection == Protection::certificate) {
+      add(each.name, Lack::peer_tls, each.advice + ' ' + no_peer_tls);
+    } else if (lacks_protection(config, each)) {
+      // A wrapper holds this variable, starts a local server, and enables authentication itself.
+      const bool is_of_wrapper = is_local && each.name == "ETCD_ROOT_PASSWORD";
+      add(each.name, lack_of(each.protection), each.advice, !is_of_wrapper);
+    }
   }
   return found;
 }

@@ -20,8 +20,8 @@ void check_protection(const Config& config, const FlagSet& flags,
 void check_protection_in_file(const Config& config, const FlagSet& values,
                               const std::vector<IgnoredKey>& ignored);
 
-// Returns and logs the settings that ask for a login or for certificates in vain. Only the
-// bootstrap knows whether this machine is a new server, so it decides whether they stop the start.
+// Returns and logs the settings that ask for a login, for certificates or for backups in vain. Only
+// the bootstrap knows whether this machine is a new server, so it is the one to stop the start.
 // Requires: `config` is complete.
 [[nodiscard]] std::vector<IgnoredProtection> find_ignored_protection(const Config& config,
                                                                      const UnreadSettings& unread,

@@ -275,6 +275,21 @@ void check_comments(const MemberConfig& member, const Surroundings& around) {
   examine("wal-dir", member.wal_dir, "", member.data_dir + "/member/wal");
 }
 
+// Requires: no setting names `member.data_dir`, and it holds no store.
+void check_unread_data_dirs(const MemberConfig& member, const UnreadSettings& unread,
+                            const Surroundings& around) {
+  for (const UnreadSetting& each : unread.all()) {
+    if (each.directory.empty()) continue;
+    MemberConfig meant = member;
+    meant.data_dir = meant_path(each.directory, value_of(around.environment, "HOME"));
+    if (!around.has_data(meant)) continue;
+    refuse(fmt::format(
+        "{} has no effect, so the server would create an empty store in {}, and not use its data "
+        "in {}. {} To start empty, set data-dir to a new directory",
+        each.name, go_quoted(member.data_dir), go_quoted(meant.data_dir), each.advice));
+  }
+}
+
 ImageStart image_start(const std::vector<std::string>& environment) {
   // Shells export PWD, and container engines do not.
   const bool has_shell = !value_of(environment, "PWD").empty();
@@ -356,6 +371,7 @@ Loaded load(const Surroundings& around, const Clock& clock) {
     throw;
   }
   say_running();
+  const bool has_default_data_dir = to.config.member.data_dir.empty();
   fill_defaults(to.config, around.default_host, to.log);
   check_file_descriptors(around.file_descriptors_max, to.log);
   check_abandoned_default(to.config.member, around, to.log);
@@ -366,6 +382,9 @@ Loaded load(const Surroundings& around, const Clock& clock) {
                                                 image_start(around.environment), to.log);
   }
   const DataState data = around.has_data(to.config.member) ? DataState::present : DataState::none;
+  if (has_default_data_dir && data == DataState::none) {
+    check_unread_data_dirs(to.config.member, unread, around);
+  }
   say_what_begins(to.config, data, to.log);
   try {
     refuse_grave(warnings, data);

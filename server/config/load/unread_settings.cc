@@ -48,6 +48,11 @@ constexpr KnownName kProtectiveNames[] = {
     {"enableauthentication", 0, AsksIf::on},
     {"authenable", 1, AsksIf::on},
     {"allownoneauthentication", 2, AsksIf::not_yes, Protection::login_or_certificate},
+    {"backupdir", 1, AsksIf::filled, Protection::backup_dir},
+    {"backupurl", 1, AsksIf::filled, Protection::backup_url},
+    {"datadir", 2, AsksIf::filled, Protection::data_dir},
+    {"datadirectory", 0, AsksIf::filled, Protection::data_dir},
+    {"name", 0, AsksIf::filled, Protection::data_dir},  // the default directory is NAME.etcd
 };
 
 bool value_asks(AsksIf asks_if, std::string_view text) {
@@ -93,7 +98,9 @@ std::optional<NameMatch> match_name(std::string_view name) {
       least = edits;
       is_for_peers = side.starts_with("peer");
     }
-    if (least <= known.edits_max) return NameMatch{&known, is_for_peers};
+    // ETCD_BACKUPS_DIR and the like belong to backup scripts.
+    const bool is_of_script = bare != whole && known.bare.starts_with("backup") && least > 0;
+    if (least <= known.edits_max && !is_of_script) return NameMatch{&known, is_for_peers};
   }
   return {};
 }
@@ -131,8 +138,11 @@ void UnreadSettings::add(std::string_view name, std::string_view value, const st
   const bool is_for_peers =
       match->is_for_peers || bare_name(name).find("peer") != std::string::npos;
   all_.push_back({label_for(name), match->known->protection, is_for_peers, advice});
-  // These names come from other programs, so no suggestion for a typo leads to ours.
   const std::string_view bare = match->known->bare;
+  if (match->known->protection == Protection::data_dir) {
+    all_.back().directory = std::string{trimmed(value)} + (bare == "name" ? ".etcd" : "");
+  }
+  // These names come from other programs, so no suggestion for a typo leads to ours.
   if (bare == "cafile") {
     all_.back().advice += is_for_peers ? " The flag for a CA is --peer-trusted-ca-file."
                                        : " The flag for a CA is --trusted-ca-file.";

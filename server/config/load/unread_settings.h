@@ -1,5 +1,6 @@
-// Collects the settings that the server does not read, but whose names ask for a login or for
-// certificates. ignored_protection.h decides whether other settings provide the same protection.
+// Collects the settings that the server does not read, but whose names ask for a login, for
+// certificates or for backups. ignored_protection.h decides whether other settings provide the same
+// protection. Also collects those that name a data directory.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,10 @@ enum class Protection : std::uint8_t {
   certificate,
   ca,
   crl,
-  allowed_names
+  allowed_names,
+  backup_dir,
+  backup_url,
+  data_dir,
 };
 
 struct UnreadSetting {
@@ -26,6 +30,7 @@ struct UnreadSetting {
   Protection protection = Protection::login;
   bool is_for_peers = false;
   std::string advice;
+  std::string directory{};  // of Protection::data_dir
 };
 
 class UnreadSettings {

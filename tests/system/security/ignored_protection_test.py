@@ -1,4 +1,5 @@
-"""A setting that asks for a login or a certificate takes effect, or a new server does not start."""
+"""A setting that asks for a login, a certificate or backups takes effect, or a new server does not
+start. An ignored data directory is never replaced by an empty one."""
 
 import json
 import os
@@ -8,12 +9,12 @@ from pathlib import Path
 from support.cases.member_case import MemberCase, main
 from support.certificates import issue
 from support.cluster import form, start_all
-from support.ctl import ctl_output, endpoints, run_ctl
+from support.ctl import ctl_output, endpoints, findings_at, run_ctl
 from support.ports import free_port
 from support.waiting import wait_for
 
 REFUSED = "a new server does not start"
-VARIABLE = "ETCD_ROOT_PASSWORD"
+VARIABLE = "ETCD_ROOT_PASSWD"
 ASKS = {VARIABLE: "hidden"}
 
 
@@ -56,7 +57,10 @@ class IgnoredProtection(MemberCase):
                  (VARIABLE, ASKS, [], None),
                  ("root-pasword-file", {}, [], "root-pasword-file: password"),
                  ("--client-cert-auth", {}, ["--client-cert-auth"], ""),
-                 ("client-cert-auth", {}, [], "client-cert-auth: true"))
+                 ("client-cert-auth", {}, [], "client-cert-auth: true"),
+                 ("--backup-dir", {}, [f"--backup-dir={self.path('backups')}"], ""),
+                 ("ETCD_BACKUP_URL", {"ETCD_BACKUP_URL": "s3://bucket/a"}, [], ""),
+                 ("backup_dir", {}, [], "backup_dir: backups"))
         for has_data in (False, True):
             for setting, member.environment, flags, text in cases:
                 with self.subTest(setting=setting, text=text, has_data=has_data):
@@ -69,6 +73,54 @@ class IgnoredProtection(MemberCase):
                 member.kill()
             member.environment = {}
             self.assert_reported(member.start(), None)
+            member.stop()
+
+    def test_the_root_password_variable_stops_only_a_server_that_other_machines_reach(self):
+        member, variable = self.member("a", "--bcrypt-cost=4"), "ETCD_ROOT_PASSWORD"
+        member.environment = {variable: "hidden"}
+        for flag in (f"--listen-client-urls=http://0.0.0.0:{member.port}",
+                     f"--listen-peer-urls=http://0.0.0.0:{member.peer_port}"):
+            self.assert_refused(member, variable, flag)
+        self.assert_reported(member.start(), variable)
+        self.assertIn("a setting does not enable authentication", member.log())
+        for line in ("user add root:secret", "auth enable"):
+            ctl_output(endpoints(member), "--command-timeout=30s", *line.split())
+        self.assert_reported(member, None, "--user=root:secret", "--dial-timeout=30s")
+
+    def test_peer_certificates_without_tls_stop_only_a_new_server_that_others_reach(self):
+        member, flag = self.member("a"), "--peer-client-cert-auth"
+        everywhere = f"--listen-peer-urls=http://0.0.0.0:{member.peer_port}"
+        self.assert_refused(member, flag, flag, everywhere)
+        self.assertEqual(findings_at(member.start(flag)), set())
+        member.stop()
+        self.assert_reported(member.start(flag, everywhere), None)
+        self.assertEqual(findings_at(member), {("remark", "open-peer-port")})
+
+    def test_no_empty_store_replaces_the_one_that_an_ignored_setting_names(self):
+        member = self.single()
+        member.put("key", "kept")
+        member.stop()
+        os.symlink(member.directory, self.path("mine.etcd"))
+        urls = (f"listen-peer-urls: {member.peer_url}\nlisten-client-urls: {member.url}\n"
+                f"advertise-client-urls: {member.url}\n")
+        member.command = lambda: [self.program, "--config-file=quorate.yaml"]
+        for setting, member.environment, flags, text in (
+                ("--data-dir", {}, ["--data-dir=a"], ""), ("--name", {}, ["--name=mine"], ""),
+                ("ETCD_DATA_DIR", {"ETCD_DATA_DIR": "a"}, [], ""),
+                ("QUORATE_DEFAULT_DATA_DIR", {"QUORATE_DEFAULT_DATA_DIR": "a"}, [], ""),
+                ("data_dir", {}, [], "data_dir: a"), ("dat-dir", {}, [], "dat-dir: 'a'"),
+                ("etcd/data-dir", {}, [], "etcd:\n  data-dir: a")):
+            with self.subTest(setting):
+                Path(self.path("quorate.yaml")).write_text(urls + text, encoding="ascii")
+                member.spawn(*flags, cwd=self.directory)
+                member.await_line(f"{setting} has no effect, so the server would create an empty")
+                self.assertEqual(member.process.wait(), 1)
+                self.assertFalse(os.path.exists(self.path("default.etcd")))
+        # The ignored setting names no store; the file names a directory; the default has a store.
+        for flag, text in (("--data-dir=none", ""), ("--data-dir=a", "data-dir: other"),
+                           ("--data-dir=a", "")):
+            Path(self.path("quorate.yaml")).write_text(urls + text, encoding="ascii")
+            self.assertIsNone(member.start(flag, cwd=self.directory).get("key"))
             member.stop()
 
     def test_the_refusal_of_another_programs_setting_names_ours(self):

@@ -199,10 +199,16 @@ TEST_CASE("client certificates need an https URL, unless all URLs are local") {
   CHECK(ignored_at("http://localhost:1", "--listen-metrics-urls=http://0.0.0.0:2").empty());
 }
 
-TEST_CASE("peer settings beside http peer URLs are not ignored protection") {
-  CHECK(ignored_in(try_load({"--listen-peer-urls=http://0.0.0.0:1", "--peer-client-cert-auth",
-                             "--peer-trusted-ca-file=/dev/null"}))
-            .empty());
+TEST_CASE("peer certificates need an https URL, unless all URLs are local") {
+  const std::string flag = "--peer-client-cert-auth";
+  const std::string ca = "--peer-trusted-ca-file=/dev/null";
+  const std::string everywhere = "--listen-peer-urls=http://0.0.0.0:1";
+  CHECK(ignored_in(try_load({everywhere, flag, ca})) == Strings{flag});
+  CHECK(ignored_in(try_load({flag, ca})).empty());
+  CHECK(ignored_with_file("listen-peer-urls: http://0.0.0.0:1", {flag}) == Strings{flag});
+  const Tried only_ca = try_load({everywhere, ca});
+  REQUIRE(ignored_in(only_ca) == Strings{"--peer-trusted-ca-file"});
+  CHECK_FALSE(only_ca.config->auth.ignored[0].stops_new_server);
   CHECK(ignored_with_file("peer-client-cert-auth: true", {"--peer-trusted-ca-file=ca"}).empty());
 }
 
@@ -233,7 +239,16 @@ TEST_CASE("no other flag counts as a request for protection") {
     if (name == "config-file" || name == "root-password-file") continue;
     environment.push_back(variable_name(name) + "=true");
   }
-  CHECK(ignored_with_file(kTlsFile, {}, environment).size() == 9);  // those of the previous case
+  // Those of the previous case, --backup-dir and --backup-url.
+  CHECK(ignored_with_file(kTlsFile, {}, environment).size() == 11);
+}
+
+TEST_CASE("a place for backups is ignored protection only if the file has no such place") {
+  CHECK(ignored_with_file("backup-dir: /a", {"--backup-dir=/b"}).empty());
+  CHECK(ignored_with_file("backup-dir: /a", {kToBucket}) == Strings{"--backup-url"});
+  CHECK(ignored_with_file("bakup-dir: /a") == Strings{"bakup-dir"});
+  CHECK(
+      ignored_with_file("name: default", {}, {"ETCD_BACKUPS_DIR=/a", "ETCD_BACKUP_DIR="}).empty());
 }
 
 TEST_CASE("a key that asks for protection is ignored if it is misspelt, misplaced or repeated") {

@@ -40,6 +40,7 @@ void add_findings(const Services& services, const std::vector<std::uint64_t>& re
   findings::MemberState& self = *std::ranges::find(state.members, id, &findings::MemberState::id);
   services.inspection->add_gauges(self);
   if (!sees_settings && !self.ignored_protection.empty()) self.ignored_protection = {"A setting"};
+  if (!sees_settings) self.peer_port_open_despite.clear();
   const findings::Diagnosis diagnosis = judge(state, findings::kCertificateDays);
   response.set_health(health_name(diagnosis.health));
   response.set_links_unknown(!diagnosis.can_lose_member.has_value());

@@ -31,7 +31,10 @@ Result<std::string> lines_of(const Method& method, const std::vector<std::string
 
 class StreamCall final : public GatewayCall {
  public:
-  using GatewayCall::GatewayCall;
+  StreamCall(Services& services, const Route& route, net::ExchangePtr exchange,
+             const net::RequestHead& head)
+      : GatewayCall{services, route, std::move(exchange), gateway_context(head)},
+        is_for_page_{head.headers->has("origin")} {}
 
   void send(Reply reply) override { send_frames(reply.take_framed(), 1); }
 
@@ -93,9 +96,13 @@ class StreamCall final : public GatewayCall {
 
   void begin() {
     if (std::exchange(is_begun_, true)) return;
-    exchange().begin(200, {kGatewayJson, kGatewayGrpc});
+    net::HeaderLines lines{kGatewayJson, kGatewayGrpc};
+    // By default, nginx would hold back the console's watches. Programs get only etcd's headers.
+    if (is_for_page_) lines.push_back({"x-accel-buffering", "no"});
+    exchange().begin(200, lines);
   }
 
+  const bool is_for_page_;
   bool is_begun_ = false;
   bool is_rejected_ = false;
 };
@@ -106,7 +113,7 @@ class StreamResponder final : public net::Responder {
                   const net::ExchangePtr& exchange)
       : context_{context},
         method_{route.method},
-        call_{new StreamCall{context.services, route, exchange, gateway_context(head)}},
+        call_{new StreamCall{context.services, route, exchange, head}},
         values_{context.message_bytes_max * 4} {
     context_.services.lasting.add_stream(*call_, method_);
     if (const Status set = call_->set_deadline(head.headers->find("grpc-timeout")); !set) {

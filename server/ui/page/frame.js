@@ -45,7 +45,7 @@ function health() {
 function outOfService({leader, members, self, isStarting}) {
   if (leader && !isStarting) return null;
   const voters = members.filter((member) => !member.isLearner);
-  const away = voters.filter((member) => !member.isConnected).length;
+  const away = voters.filter((member) => !member.isUp).length;
   const cause = away > 0 ? `It cannot reach ${away} of ${counted(voters.length, 'member')}.` :
     leader ? 'It is catching up.' : 'An election is running.';
   const effect = isStarting ? 'It serves no keys yet.' :

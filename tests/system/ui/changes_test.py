@@ -184,6 +184,7 @@ class Changes(ConsoleCase):
         self.tab.click("Review")
         self.tab.sees(".problem", "it would never expire")
         self.tab.click("Cancel")
+        self.tab.click("Discard")
 
         self.put("lock", "second owner", lease=living)
         self.tab.click("History")

@@ -26,7 +26,7 @@ class Cluster(ConsoleCase):
 
         self.tab.sees(".space tbody tr:first-child", "big/ 1 20 kB 30 kB")
         self.tab.click("big/")
-        self.tab.sees_exactly(".space td:first-child", ["inner/one"])
+        self.tab.sees_exactly(".space td:first-child", ["inner/"])
 
         self.tab.sees(".leases li", "of 1 h 4000000000000001")
         self.tab.click("Next")

@@ -223,7 +223,7 @@ class Rights(ConsoleCase):
         self.open_as("bob", "cluster")
         self.tab.sees_exactly(SPACE_NAMES, ["docs/", "app/"])
         self.ask("auth/user/revoke", name="bob", role="app")
-        self.tab.sees_exactly(SPACE_NAMES, ["docs/key"])
+        self.tab.sees_exactly(SPACE_NAMES, ["docs/"])
 
     def test_the_feed_follows_the_roles(self):
         self.open_as("cleo", "activity")

@@ -1,16 +1,17 @@
 # The console: its files over HTTP, and the page in Chromium.
 foreach name : [
   'serving', 'cluster', 'findings', 'keys', 'changes', 'activity', 'access', 'login', 'many_keys',
-  'other_sites', 'current', 'retries', 'own_work',
+  'other_sites', 'current', 'retries', 'own_work', 'truth',
 ]
   test(
     'ui_' + name,
     python,
     args : [
-      '-B', files(name + '_test.py'), '--server', quorate, name == 'findings' ? with_ctl : [],
+      '-B', files(name + '_test.py'), '--server', quorate,
+      name in ['findings', 'truth'] ? with_ctl : [],
     ],
     suite : name == 'many_keys' ? ['slow', 'ui', 'release'] : ['slow', 'ui'],
-    timeout : name == 'current' ? 600 : 300,
+    timeout : name in ['current', 'truth'] ? 600 : 300,
     kwargs : schedule.get('ui_' + name, {}),
   )
 endforeach

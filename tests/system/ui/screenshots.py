@@ -104,6 +104,7 @@ class Screenshots(ConsoleCase):
         self.shoot("confirm", "ins")
         self.tab.click("Cancel")
         self.tab.click("Cancel", "dialog:only-of-type button")
+        self.tab.click("Discard")
         self.tab.click("New key")
         self.shoot("create", "form")
         self.tab.click("Cancel")

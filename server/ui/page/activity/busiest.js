@@ -5,25 +5,36 @@ import {PULSE_MS, pulse} from '../api/pulse.js';
 import {isRoot, refreshRights} from '../api/rights.js';
 import {prefixRange} from '../data/ranges.js';
 import {folderLink, keyLink} from '../data/route.js';
-import {rounded} from '../data/units.js';
+import {rounded, size} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
 import {bars, cardHead, emptyState, errorState, keyText, loading, table} from '../widgets/parts.js';
 
 /** @typedef {import('../api/cluster.js').Busiest} Busiest */
-/** @typedef {(name: import('../data/bytes.js').Bytes) => Node} ShowName */
 
-/** @type {ShowName} A key without a folder stands for itself. */
-const prefixLink = (name) => (name === prefixRange('').begin ?
-  h('a', {href: folderLink('')}, h('i', {}, 'all keys')) :
-  h('a', {href: name.endsWith('/') ? folderLink(name) : keyLink(name)}, keyText(name)));
+/** @param {import('../data/bytes.js').Bytes} name  A key without a folder stands for itself. */
+function prefixLink(name) {
+  if (name.startsWith('/v2/keys')) return keyText(name);
+  if (name === prefixRange('').begin) return h('a', {href: folderLink('')}, h('i', {}, 'all keys'));
+  return h('a', {href: name.endsWith('/') ? folderLink(name) : keyLink(name)}, keyText(name));
+}
 
-/** @param {Busiest[]} all the busiest first  @param {ShowName} showName */
-function rates(all, showName) {
+/** @param {Busiest[]} all the busiest first */
+function prefixTable(all) {
   const most = Math.max(...all.map(({reads, writes}) => reads + writes));
   return table(['Name', '', 'Reads/s>', 'Writes/s>'], all.map(({name, reads, writes}) => [
-    showName(name), bars({blue: reads, teal: writes}, most), rounded(reads), rounded(writes),
+    prefixLink(name), bars({blue: reads, teal: writes}, most), rounded(reads), rounded(writes),
   ]));
 }
+
+/** @param {number} requests  @param {number} bytes */
+const rateWithBytes = (requests, bytes) =>
+  [rounded(requests), h('small.muted', {}, size(Math.round(bytes)))];
+
+/** @param {Busiest[]} all the busiest first */
+const clientTable = (all) => table(['Name', 'Reads/s>', 'Writes/s>'], all.map((client) => [
+  keyText(client.name), rateWithBytes(client.reads, client.readBytes),
+  rateWithBytes(client.writes, client.writtenBytes),
+]));
 
 export class BusiestCards {
   prefixes = h('section.card.busiest.prefixes');
@@ -46,11 +57,11 @@ export class BusiestCards {
       .then((activity) => ({activity, error: null}), (error) => ({error}))).draw();
   }
 
-  /** @param {Busiest[] | undefined} all  @param {ShowName} showName */
-  body(all, showName) {
+  /** @param {Busiest[] | undefined} all  @param {(all: Busiest[]) => Node} tableOf */
+  body(all, tableOf) {
     if (this.error) return errorState(this.error, () => this.read());
     if (!all) return loading();
-    if (all.length > 0) return rates(all, showName);
+    if (all.length > 0) return tableOf(all);
     return isRoot() ? emptyState('activity', 'No requests in the last seconds') :
       emptyState('lock', 'No permission', h('p', {}, 'Only root sees this.'));
   }
@@ -59,8 +70,8 @@ export class BusiestCards {
     const member = pulse.overview?.self?.name;
     const where = () => member && h('span.muted', {}, `on ${member}`);
     show(this.prefixes,
-      cardHead('Busiest prefixes', where()), this.body(this.activity?.prefixes, prefixLink));
+      cardHead('Busiest prefixes', where()), this.body(this.activity?.prefixes, prefixTable));
     show(this.clients,
-      cardHead('Busiest clients', where()), this.body(this.activity?.clients, keyText));
+      cardHead('Busiest clients', where()), this.body(this.activity?.clients, clientTable));
   }
 }

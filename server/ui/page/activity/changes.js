@@ -9,7 +9,7 @@ import {linkTo} from '../data/route.js';
 import {count, size} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
 import {
-  PLAIN, authorText, badge, emptyState, keyText, liveButton, loading, messageOf, notice,
+  PLAIN, authorText, badge, button, emptyState, keyText, liveButton, loading, messageOf, notice,
   timeText, valueText,
 } from '../widgets/parts.js';
 
@@ -42,7 +42,8 @@ function changeRow(change, origin) {
     isDeletion ? badge('Deleted', 'bad') :
       version === 1 ? badge('Created', 'good') : badge('Changed'),
     h('span.by', {}, origin && authorText(origin)),
-    h('a', {href: linkTo({view: 'keys', key, tab: 'history'})}, keyText(key)),
+    h('a', {href: linkTo({view: 'keys', key, tab: 'history', revision: String(revision)})},
+      keyText(key)),
     h('code.muted', {}, !isDeletion && previewOf(change)));
 }
 
@@ -68,23 +69,34 @@ export class ChangesCard {
   shown = [];
   isDrawDue = false;
   drawing = Promise.resolve();
+  typingTimer = 0;
+  /** @type {Bytes | null} The prefix that is on its way from the field to the address. */
+  typed = null;
 
   /** @param {AbortSignal} signal */
   constructor(signal) {
     this.signal = signal;
-    let timer = 0;
-    signal.addEventListener('abort', () => clearTimeout(timer));
+    signal.addEventListener('abort', () => clearTimeout(this.typingTimer));
     this.filter.oninput = () => {
-      clearTimeout(timer);
-      const link = linkTo({view: 'activity', folder: parseKey(this.filter.value.trim())});
-      timer = setTimeout(() => location.replace(link), TYPING_MS);
+      clearTimeout(this.typingTimer);
+      this.typingTimer = setTimeout(() => {
+        this.typed = parseKey(this.filter.value.trim());
+        location.replace(linkTo({view: 'activity', folder: this.typed}));
+      }, TYPING_MS);
     };
+    // A member without a leader has told no times.
+    pulse.events.addEventListener('beat', () => pulse.overview?.leader &&
+      this.shown.some(({revision}) => !this.origins.has(revision)) && this.drawSoon(), {signal});
   }
 
   /** @param {Bytes} prefix */
   follow(prefix) {
     if (prefix === this.feed?.prefix) return;
-    if (document.activeElement !== this.filter) this.filter.value = printKey(prefix);
+    if (prefix !== this.typed) {
+      clearTimeout(this.typingTimer);
+      this.filter.value = printKey(prefix);
+    }
+    this.typed = null;
     this.shown = [];
     this.feed = new Feed(prefix, () => this.drawSoon());
     this.setLive(true);
@@ -96,6 +108,11 @@ export class ChangesCard {
     this.running = isLive ? childOf(this.signal) : null;
     if (this.running) this.feed?.run(this.running.signal);
     this.draw();
+  }
+
+  showOlder() {
+    if (this.feed?.items.length === this.feed?.limit) this.feed?.extend();
+    this.setLive(true);
   }
 
   /** One drawing, and one question for the times, serves all changes that come meanwhile. */
@@ -126,7 +143,7 @@ export class ChangesCard {
   }
 
   /** @param {Feed} feed */
-  content({ranges, isOpen, isSearching, past, error}) {
+  content({ranges, isOpen, isSearching, past, error, limit}) {
     const items = this.shown;
     if (ranges.length === 0) {
       return emptyState('lock', 'No permission', h('p', {}, 'You cannot read any of these keys.'));
@@ -139,7 +156,10 @@ export class ChangesCard {
         emptyState('activity', 'No recent changes', h('p', {}, 'New ones show here at once.'),
           compacted && h('p', {}, compacted));
     }
-    const end = items.length === ITEMS_MAX ? `The newest ${ITEMS_MAX} are kept.` :
+    const older = limit < ITEMS_MAX ?
+      button('Show older changes', () => this.showOlder(), {class: 'small'}) :
+      `For more than the newest ${count(limit)} changes, use “quoratectl log”.`;
+    const end = items.length === limit ? older :
       isSearching ? 'Older changes are not read yet.' : compacted;
     return [
       h('div.rows', {}, columnHeads(), h('ol', {}, items.map((item) =>

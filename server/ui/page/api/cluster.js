@@ -21,14 +21,16 @@ export const number = (field) => Number(field ?? 0);
 /** @param {any[] | undefined} field */
 export const list = (field) => field ?? [];
 
-/** @param {any} member */
-const memberOf = (member) => ({
+/** @param {any} member  @param {string[]} undialed the ids that the poll has not reached */
+const memberOf = (member, undialed) => ({
   id: String(member.id),
   name: printName(member.name ?? hexId(member.id)),
   clientUrls: list(member.client_urls).map(printName),
   isLearner: Boolean(member.learner),
   isReadReplica: Boolean(member.read_replica),
   isConnected: Boolean(member.connected),
+  // The connections of a frozen member stay open for seconds.
+  isUp: Boolean(member.connected) && !undialed.includes(member.id),
   lag: member.lag_known ? number(member.lag_entries) : null,
   isLagging: Boolean(member.lagging),
   isCorrupt: Boolean(member.damaged),
@@ -48,7 +50,8 @@ const findingOf = ({level, kind, problem, advice}) => ({
 
 export async function readOverview() {
   const response = await call('inspect/overview', {ask_members: true}, PROMPT);
-  const members = list(response.members).map(memberOf)
+  const own = list(response.members).find(({id}) => id === response.header.member_id);
+  const members = list(response.members).map((member) => memberOf(member, list(own?.cannot_dial)))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', {numeric: true}));
   const backup = response.backup ?? {};
   return {
@@ -99,6 +102,8 @@ const busiestOf = (busiest) => ({
   name: fromBase64(busiest.name),
   reads: number(busiest.reads_per_second),
   writes: number(busiest.writes_per_second),
+  readBytes: number(busiest.read_bytes_per_second),
+  writtenBytes: number(busiest.written_bytes_per_second),
 });
 
 export async function readActivity() {
@@ -126,9 +131,11 @@ const spaceOf = (space) => ({
   historyBytes: number(space.history_bytes),
 });
 
-/** @param {Bytes} prefix  @param {number} limit  @param {AbortSignal} signal */
-export async function readUsage(prefix, limit, signal) {
-  const response = await call('inspect/usage', {prefix: btoa(prefix), limit}, {signal});
+/**
+ * @param {Bytes} prefix  @param {number} depth  @param {number} limit  @param {AbortSignal} signal
+ */
+export async function readUsage(prefix, depth, limit, signal) {
+  const response = await call('inspect/usage', {prefix: btoa(prefix), depth, limit}, {signal});
   return {entries: list(response.entries).map(spaceOf), total: spaceOf(response.total ?? {})};
 }
 

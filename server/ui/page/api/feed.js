@@ -16,9 +16,8 @@ import {readableRanges, refreshRights} from './rights.js';
 /** @typedef {ReturnType<typeof changeOf>} Change */
 /** @typedef {{revision: number, cause: 'flood' | 'compaction' | 'size'}} Gap After its revision. */
 
-export const ITEMS_MAX = 200;
-// The watch begins so far back. PastChanges searches the history before that.
-const PAST_REVISIONS = 50;
+const FIRST_ITEMS = 200;
+export const ITEMS_MAX = 3200;
 const VALUE_BYTES_KEPT = 120;
 const RETRY_MS = 2000;
 // A watch sends whole values. The feed takes a burst, and after it only so much a second.
@@ -45,6 +44,7 @@ const ageOf = (item) => -item.revision - ('cause' in item ? 0.5 : 0);
 export class Feed {
   /** @type {(Change | Gap)[]} The newest first. */
   items = [];
+  limit = FIRST_ITEMS;
   /** @type {Map<string, number>} For each range, the last revision that has arrived whole. */
   seen = new Map();
   /** A range without an entry in `seen` begins after this revision. */
@@ -82,17 +82,26 @@ export class Feed {
   /** True while older changes may still arrive. */
   get isSearching() {
     const {past} = this;
-    return !past || !(past.isComplete || past.isTooLarge || this.items.length === ITEMS_MAX);
+    return !past || !(past.isComplete || past.isTooLarge || this.items.length === this.limit);
   }
 
-  /** @param {import('./cluster.js').Overview} overview */
+  /** Keeps more items. The next run searches for them. */
+  extend() {
+    this.limit *= 2;
+    const {revision} = this.items[this.items.length - 1];
+    this.past = new PastChanges(this.ranges, revision, this.past?.compactRevision ?? 0);
+  }
+
+  /**
+   * A watch sends the oldest change first, so it begins now. PastChanges reads the newest first.
+   * @param {import('./cluster.js').Overview} overview
+   */
   begin({revision, compactRevision}) {
     // Only a restart can take the store back. Otherwise the overview may just lag behind the watch.
     this.hasGoneBack ||= this.restarts !== pulse.restarts && revision < this.highest;
-    const floor = Math.max(revision - PAST_REVISIONS, compactRevision - 1, 0);
-    Object.assign(this, {items: [], seen: new Map(), floor, leftOut: 0, highest: revision,
+    Object.assign(this, {items: [], seen: new Map(), floor: revision, leftOut: 0, highest: revision,
       isOpen: false, restarts: pulse.restarts, begunWith: this.source});
-    this.past = new PastChanges(this.ranges, floor, compactRevision);
+    this.past = new PastChanges(this.ranges, revision, compactRevision);
     this.onChange();
   }
 
@@ -194,9 +203,9 @@ export class Feed {
 
   /** @param {(Change | Gap)[]} fresh the oldest first. A new watch may repeat some. */
   add(fresh) {
-    const all = [...fresh.slice(-ITEMS_MAX).reverse(), ...this.items];
+    const all = [...fresh.slice(-this.limit).reverse(), ...this.items];
     const byId = new Map(all.map((item) => [`${ageOf(item)} ${'key' in item && item.key}`, item]));
-    this.items = [...byId.values()].sort((a, b) => ageOf(a) - ageOf(b)).slice(0, ITEMS_MAX);
+    this.items = [...byId.values()].sort((a, b) => ageOf(a) - ageOf(b)).slice(0, this.limit);
     this.highest = Math.max(this.highest, this.items[0]?.revision ?? 0);
     this.onChange();
   }

@@ -19,12 +19,12 @@ const REST_PER_READING = 4;
 const REST_MS_MAX = 5000;
 
 /**
- * No watch reports new rights, a compaction, or a restored snapshot. The member even keeps a watch
- * open for a while after its user has lost the permission.
+ * No watch reports new rights, a compaction, a restored snapshot, or the return of a leader. The
+ * member even keeps a watch open for a while after its user has lost the permission.
  * @returns {string} a text that changes with each of those
  */
 export const circumstances = () =>
-  `${pulse.restarts} ${pulse.overview?.compactRevision ?? 0} ${rightsVersion()}`;
+  [pulse.restarts, pulse.recoveries, pulse.overview?.compactRevision ?? 0, rightsVersion()].join();
 
 /**
  * Resolves with true at the first event, and with false if the watch fails or ends.

@@ -4,6 +4,8 @@ import {repeat} from './pace.js';
 
 export const PULSE_MS = 1000;
 export const SAMPLES_MAX = 300;
+// The connections of a frozen member have timed out by then.
+const LINK_ADVICE_DELAY_MS = 8000;
 
 export const pulse = {
   /** @type {import('./cluster.js').Overview | null} The last one that has arrived. */
@@ -14,6 +16,8 @@ export const pulse = {
   sizes: [],
   /** Counts the member's restarts. After one, the store may be an older one from a snapshot. */
   restarts: 0,
+  /** Counts how often the member has got a leader after a time without one. */
+  recoveries: 0,
   /** Dispatches "beat" after each attempt. */
   events: new EventTarget(),
 };
@@ -36,10 +40,30 @@ function noteRestart({self, members, time, uptime, revision, isStarting}) {
   lastByMember.set(self?.id, {startTime, revision});
 }
 
+/** @type {Map<string, number>} When each broken link was first reported, by its title. */
+let brokenSinceMs = new Map();
+
+/**
+ * A member that has just frozen looks like one with a wrong peer URL, so that advice must wait.
+ * @param {import('./cluster.js').Overview} overview
+ */
+function delayLinkAdvice({findings}) {
+  const nowMs = performance.now();
+  const links = findings.filter(({kind}) => kind === 'peer-link');
+  brokenSinceMs = new Map(links.map(({title}) => [title, brokenSinceMs.get(title) ?? nowMs]));
+  for (const link of links) {
+    if (nowMs - (brokenSinceMs.get(link.title) ?? nowMs) > LINK_ADVICE_DELAY_MS) continue;
+    link.advice = 'It may have just stopped. The console knows more in a few seconds.';
+  }
+}
+
 export const startPulse = () => repeat(PULSE_MS, async () => {
   try {
-    const {bytes, bytesInUse} = (pulse.overview = await readOverview());
+    const before = pulse.overview;
+    const {bytes, bytesInUse, leader} = (pulse.overview = await readOverview());
     noteRestart(pulse.overview);
+    delayLinkAdvice(pulse.overview);
+    if (before && !before.leader && leader) ++pulse.recoveries;
     pulse.sizes = [...pulse.sizes.slice(-SAMPLES_MAX), {ms: performance.now(), bytes, bytesInUse}];
     pulse.error = null;
   } catch (error) {

@@ -54,14 +54,17 @@ export async function listKeys({prefix, contains}, start, limit, signal) {
   };
 }
 
-/** @param {Bytes} key  @param {number} wanted  @param {AbortSignal} [signal] */
-export async function readHistory(key, wanted, signal) {
+/**
+ * @param {Bytes} key  @param {number} wanted  @param {AbortSignal} [signal]
+ * @param {number} until the last revision; 0: the newest
+ */
+export async function readHistory(key, wanted, signal, until = 0) {
   /** @type {Change[]} The newest first. */
   const changes = [];
   for (;;) {
     const response = await call('inspect/history', {
       key: btoa(key), limit: wanted - changes.length,
-      before_revision: changes[changes.length - 1]?.modRevision ?? 0,
+      before_revision: changes[changes.length - 1]?.modRevision ?? (until && until + 1),
     }, {signal});
     changes.push(...list(response.events).map(({type, kv}, at) =>
       ({...keyValueOf(kv), isDeletion: type === 'DELETE', origin: originOf(response, at)})));

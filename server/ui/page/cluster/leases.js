@@ -1,6 +1,6 @@
 // The leases, a page at a time, with their time left and their keys.
 import {listLeases, readLease} from '../api/cluster.js';
-import {ApiError} from '../api/gateway.js';
+import {ApiError, forgetRefusals} from '../api/gateway.js';
 import {repeat} from '../api/pace.js';
 import {pulse} from '../api/pulse.js';
 import {mayWrite, refreshRights} from '../api/rights.js';
@@ -13,24 +13,28 @@ import {
 } from '../widgets/parts.js';
 import {confirmRevoke} from '../widgets/revoke.js';
 
-/** @typedef {import('../api/cluster.js').Lease & {hasUnknownKeys?: boolean}} Lease */
+/** @typedef {import('../api/cluster.js').Lease & {hasOldKeys?: boolean}} Lease */
 
 const PAGE_LEASES = 5;
 const REFRESH_MS = 3000;
-// The API has no pages. A longer list of leases is read less often, and a longer list of a lease's
-// keys only once.
+// The API has no pages. So a longer list of leases, or of a lease's keys, is read less often.
 const LIVE_ITEMS_MAX = 2000;
+// The rest after a list of keys has not arrived in time, and the longest one after a refusal.
+const LONG_REST_MS = 60_000;
 // And more leases than this are read only when the user asks.
 const UNASKED_LEASES_MAX = 50_000;
 
+const stateOfStore = () => `${pulse.restarts} ${pulse.overview?.revision}`;
+
 /** @param {Lease} lease  @param {() => unknown} onRevoked */
-function leaseRow({id, granted, endsAtMs, keys, hasUnknownKeys}, onRevoked) {
+function leaseRow({id, granted, endsAtMs, keys, hasOldKeys}, onRevoked) {
   const left = Math.max(0, (endsAtMs - performance.now()) / 1000);
   return h('li', {'data-id': id},
     h('span.lease-keys', {}, keys.length === 0 ?
-      h('span.muted', {}, hasUnknownKeys ? 'Keys unknown' : 'No keys') :
+      h('span.muted', {}, hasOldKeys ? 'Keys unknown' : 'No keys') :
       h('a', {href: keyLink(keys[0])}, keyText(keys[0])),
-    keys.length > 1 && h('small.muted', {}, `+${count(keys.length - 1)}`)),
+    keys.length > 1 && h('small.muted', {}, `+${count(keys.length - 1)}`),
+    keys.length > 0 && hasOldKeys && h('small.muted', {}, 'may be old')),
     h('span', {}, duration(Math.ceil(left)), h('span.muted', {}, ` of ${duration(granted)}`)),
     h('code.muted', {}, leaseId(id)),
     h('span.meter', {}, h('span', {style: {width: `${Math.min(100, 100 * left / granted)}%`}})),
@@ -44,8 +48,13 @@ export class LeasesCard {
   ids = null;
   /** @type {Lease[]} */
   leases = [];
-  /** @type {Set<string>} The leases whose keys were too many, or did not arrive in time. */
-  large = new Set();
+  /**
+   * The leases whose keys were too many, or did not arrive in time, with the state of that reading.
+   * @type {Map<string, {store: string, dueMs: number}>}
+   */
+  large = new Map();
+  /** The last refusal. Its cause may be one foreign key, which can go at any time. */
+  refused = {store: '', dueMs: 0, restMs: REFRESH_MS};
   listedAtMs = -Infinity;
   first = 0;
   isAsked = false;
@@ -69,14 +78,21 @@ export class LeasesCard {
   /** @param {string} id */
   async readOne(id) {
     const known = this.leases.find((lease) => lease.id === id)?.keys ?? [];
-    if (this.large.has(id)) {
-      return {...await readLease(id, false, this.signal), keys: known, hasUnknownKeys: true};
+    const store = stateOfStore();
+    const last = this.large.get(id);
+    if (last && (last.store === store || performance.now() < last.dueMs)) {
+      const hasOldKeys = last.store !== store;
+      return {...await readLease(id, false, this.signal), keys: known, hasOldKeys};
     }
+    this.large.delete(id);
     const lease = await readLease(id, true, this.signal).catch((error) => {
-      if (/took too long/.test(error.message)) this.large.add(id);
+      if (/took too long/.test(error.message)) {
+        this.large.set(id, {store: '', dueMs: performance.now() + LONG_REST_MS});
+      }
       throw error;
     });
-    if (lease.keys.length > LIVE_ITEMS_MAX) this.large.add(id);
+    const restMs = REFRESH_MS * lease.keys.length / LIVE_ITEMS_MAX;
+    if (restMs > REFRESH_MS) this.large.set(id, {store, dueMs: performance.now() + restMs});
     return lease;
   }
 
@@ -100,12 +116,27 @@ export class LeasesCard {
     const page = ids.slice(first, first + PAGE_LEASES);
     const leases = await Promise.all(page.map((id) => this.readOne(id)));
     if (first === this.first) this.leases = leases.filter((lease) => !lease.hasEnded);
-    for (const id of this.large) if (!page.includes(id)) this.large.delete(id);
+    for (const id of this.large.keys()) if (!page.includes(id)) this.large.delete(id);
     return !leases.some((lease) => lease.hasEnded);
+  }
+
+  /** Each refusal is a line in the audit log, so this asks only after a change, and ever less. */
+  reconsiderRefusal() {
+    const {store, dueMs, restMs} = this.refused;
+    if (store === stateOfStore() || performance.now() < dueMs) return;
+    forgetRefusals();
+    this.refused = {store: stateOfStore(), dueMs: performance.now() + restMs,
+      restMs: Math.min(2 * restMs, LONG_REST_MS)};
+  }
+
+  get isDenied() {
+    return this.error instanceof ApiError && this.error.isDenied;
   }
 
   async read() {
     if (this.isOffered) return;
+    if (this.isDenied) this.reconsiderRefusal();
+    else this.refused = {store: stateOfStore(), dueMs: 0, restMs: REFRESH_MS};
     try {
       await refreshRights();
       if (this.isListOld || !await this.readPage()) {
@@ -120,7 +151,7 @@ export class LeasesCard {
   }
 
   body() {
-    if (this.error instanceof ApiError && this.error.isDenied) {
+    if (this.isDenied) {
       return emptyState('lock', 'No permission',
         h('p', {}, 'The list needs permission to read the keys of all leases.'));
     }

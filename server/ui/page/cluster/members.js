@@ -16,7 +16,8 @@ function address({clientUrls: [url]}) {
 }
 
 /** @param {Member} member */
-function lagOf({lag, isLagging}) {
+function lagOf({lag, isLagging, isUp}) {
+  if (lag === 0 && !isUp) return h('span.muted', {title: 'The member does not respond.'}, '–');
   if (lag === null) return h('span.muted', {title: 'The leader has not reported this lag.'}, '–');
   return isLagging ? badge(count(lag), 'warning') : count(lag);
 }
@@ -27,11 +28,13 @@ function lagOf({lag, isLagging}) {
  */
 export function members({members: all, leader, self}, isOld) {
   /** @param {Member} member */
-  const level = ({isConnected}) => (isOld ? '' : isConnected ? 'good' : 'bad');
+  const level = ({isConnected, isUp}) =>
+    (isOld ? '' : !isConnected ? 'bad' : isUp && leader ? 'good' : 'warning');
   /** @param {Member} member */
   const role = (member) => {
     if (isOld) return badge('Unknown');
     if (!member.isConnected) return badge('Unreachable', 'bad');
+    if (!member.isUp) return badge('No response', 'warning');
     if (member === leader) return badge('Leader', 'accent');
     if (member.isReadReplica) return badge('Read replica');
     return badge(member.isLearner ? 'Learner' : leader ? 'Follower' : 'No leader');

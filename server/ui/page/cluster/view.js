@@ -24,14 +24,14 @@ const findingNotice = (finding) => notice({...finding,
 /** @param {Overview} overview  @param {boolean} isOld */
 function figures(overview, isOld) {
   const {leader, keys, bytesInUse, quota, revision, compactRevision, alarms} = overview;
-  const connected = overview.members.filter((member) => member.isConnected).length;
+  const up = overview.members.filter((member) => member.isUp).length;
   const share = Math.min(1, bytesInUse / quota);
   const lacksSpace = alarms.includes('NOSPACE') ||
     overview.findings.some(({kind}) => kind === 'space');
   return [
     isOld ? figure('Leader', 'Unknown', 'state of the members unknown') :
       figure('Leader', leader?.name ?? 'None',
-        `${connected} of ${overview.members.length} up · `,
+        `${up} of ${overview.members.length} up · `,
         alarms.length === 0 ? 'no alarms' : counted(alarms.length, 'alarm')),
     figure('Keys', count(keys),
       `${counted(overview.watchers, 'watcher')} · ${counted(overview.leases, 'lease')}`),

@@ -11,7 +11,9 @@ import {formatJson, parseJson} from './json.js';
 /**
  * @typedef {{kind: 'same' | 'added' | 'removed' | 'gap', bytes: Bytes,
  *            parts?: import('./colours.js').Part[],
- *            excerpts?: import('./excerpts.js').Excerpt[]}} Line
+ *            excerpts?: import('./excerpts.js').Excerpt[],
+ *            marks?: import('./excerpts.js').Excerpt[]}} Line
+ *   A line has `marks` if the other value has a similar line. They say where the two differ.
  */
 
 const EDITS_MAX = 4000;

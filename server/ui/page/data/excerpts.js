@@ -1,4 +1,4 @@
-// Chooses what a diff shows of its long lines: the places where they have changed.
+// Finds the places where the lines of a diff have changed, and chooses what a long line shows.
 import {equalEnds, shortestEdits} from './edits.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
@@ -7,7 +7,15 @@ import {equalEnds, shortestEdits} from './edits.js';
 
 const LINE_BYTES_MAX = 2000;
 const CONTEXT_BYTES = 100;
-const EDITS_MAX = 200;
+const EDITS_MAX = 1500;
+// A word, or one character. A long run of letters, such as base64, is not a word.
+const TOKEN = /\b\w{1,40}\b|[\xc0-\xff][\x80-\xbf]{0,3}|[^]/g;
+// The search for a line's earlier form is limited to so many lines of a change, and so far away.
+const PAIRED_LINES_MAX = 500;
+const DISTANCE_MAX = 20;
+const SAMPLES = 32;
+const SAMPLE_BYTES_MAX = 12;
+const LIKENESS_MIN = 0.3;
 
 /** @param {Bytes} bytes  @param {number} at  @returns {number} not within a UTF-8 character */
 function boundary(bytes, at) {
@@ -16,48 +24,77 @@ function boundary(bytes, at) {
   return Math.min(at, bytes.length);
 }
 
+/** @param {Excerpt[]} places in order  @returns {Excerpt[]} with those joined that nearly touch */
+function joined(places) {
+  /** @type {Excerpt[]} */
+  const all = [];
+  for (const [from, to] of places) {
+    const last = all[all.length - 1];
+    if (last && from <= last[1] + 1) last[1] = Math.max(last[1], to);
+    else all.push([from, to]);
+  }
+  return all;
+}
+
 /** @param {Line} line  @param {Excerpt[]} places in order */
 function showPlaces(line, places) {
   if (line.bytes.length <= LINE_BYTES_MAX) return;
-  /** @type {Excerpt[]} */
-  const excerpts = [];
-  for (const [begin, end] of places) {
-    const from = begin > CONTEXT_BYTES ? boundary(line.bytes, begin - CONTEXT_BYTES) : 0;
-    const to = boundary(line.bytes, end + CONTEXT_BYTES);
-    const last = excerpts[excerpts.length - 1];
-    if (last && from <= last[1]) last[1] = Math.max(last[1], to);
-    else excerpts.push([from, to]);
-  }
-  line.excerpts = excerpts;
+  line.excerpts = joined(places.map(([begin, end]) => [
+    begin > CONTEXT_BYTES ? boundary(line.bytes, begin - CONTEXT_BYTES) : 0,
+    boundary(line.bytes, end + CONTEXT_BYTES)]));
 }
 
 /**
- * Lines with many changes show the first and the last ones.
+ * Marks and shows every change. If they are too many, all from the first to the last is one change.
  * @param {Line} removed  @param {Line} added
  */
-function showChanges(removed, added) {
-  const [head, tail] = equalEnds(removed.bytes, added.bytes);
-  const [left, right] = [removed, added].map(({bytes}) => bytes.slice(head, bytes.length - tail));
-  const edits = shortestEdits(left, right, EDITS_MAX);
+function markChanges(removed, added) {
+  const [left, right] = [removed, added].map(({bytes}) => bytes.match(TOKEN) ?? []);
+  const [head, tail] = equalEnds(left, right);
+  const edits = shortestEdits(
+    left.slice(head, left.length - tail), right.slice(head, right.length - tail), EDITS_MAX);
   if (edits?.length === 0) return;
-  for (const [line, side] of /** @type {const} */ ([[removed, 'left'], [added, 'right']])) {
-    const end = line.bytes.length - tail;
-    showPlaces(line, edits?.map((edit) => [head + edit[side], head + edit[side] + 1]) ?? [
-      [head, Math.min(end, head + LINE_BYTES_MAX / 2)],
-      [Math.max(head, end - LINE_BYTES_MAX / 2), end]]);
+  for (const [line, tokens, side] of
+    /** @type {const} */ ([[removed, left, 'left'], [added, right, 'right']])) {
+    const starts = [0];
+    for (const token of tokens) starts.push(starts[starts.length - 1] + token.length);
+    line.marks = joined(edits?.map(({kind, [side]: at}) =>
+      [starts[head + at], starts[head + at + Number(kind === line.kind)]]) ??
+      [[starts[head], starts[tokens.length - tail]]]);
+    showPlaces(line, line.marks);
   }
 }
 
-/** @param {Line[]} lines of a diff. In each change, the removed lines precede the added ones. */
+/** @param {Bytes} one  @param {Bytes} other  @returns {number} about how much of one is in other */
+function shareIn(one, other) {
+  const bytes = Math.min(SAMPLE_BYTES_MAX, Math.ceil(one.length / 4));
+  const step = Math.max(bytes, Math.ceil(one.length / SAMPLES));
+  let found = 0;
+  for (let at = 0; at < one.length; at += step) {
+    if (other.includes(one.slice(at, at + bytes))) ++found;
+  }
+  return found && found / Math.ceil(one.length / step);
+}
+
+/** @param {Line[]} change its removed and added lines. The most similar ones pair up first. */
+function pairUp(change) {
+  const [removed, added] = ['removed', 'added'].map((wanted) =>
+    change.filter(({kind}) => kind === wanted).slice(0, PAIRED_LINES_MAX));
+  const pairs = removed.flatMap((old, at) =>
+    added.slice(Math.max(0, at - DISTANCE_MAX), at + DISTANCE_MAX).map((fresh) => ({old, fresh,
+      likeness: (shareIn(old.bytes, fresh.bytes) + shareIn(fresh.bytes, old.bytes)) / 2})));
+  for (const {old, fresh, likeness} of pairs.sort((a, b) => b.likeness - a.likeness)) {
+    if (likeness >= LIKENESS_MIN && !old.marks && !fresh.marks) markChanges(old, fresh);
+  }
+}
+
+/** @param {Line[]} lines of a diff */
 export function addExcerpts(lines) {
-  /** @type {Line[]} The long lines that this change has removed, and that have no partner yet. */
-  let removed = [];
-  for (const line of lines) {
-    showPlaces(line, [[0, LINE_BYTES_MAX - CONTEXT_BYTES]]);
-    if (line.kind === 'same') removed = [];
-    if (line.bytes.length <= LINE_BYTES_MAX / 2) continue;
-    if (line.kind === 'removed') removed.push(line);
-    const partner = line.kind === 'added' && removed.shift();
-    if (partner) showChanges(partner, line);
+  for (const line of lines) showPlaces(line, [[0, LINE_BYTES_MAX - CONTEXT_BYTES]]);
+  let begin = 0;
+  for (let at = 0; at <= lines.length; ++at) {
+    if (['removed', 'added'].includes(lines[at]?.kind)) continue;
+    pairUp(lines.slice(begin, at));
+    begin = at + 1;
   }
 }

@@ -6,8 +6,8 @@
  *            median: number | null, p99: number | null}} Rates
  */
 
-const READS = ['Range', 'RangeStream'];
-const WRITES = ['Put', 'DeleteRange', 'Txn'];
+const READS = ['Range', 'RangeStream', 'v2 GET'];
+const WRITES = ['Put', 'DeleteRange', 'Txn', 'v2 PUT', 'v2 POST', 'v2 DELETE'];
 
 /**
  * Interpolates within the bucket, as Prometheus does.

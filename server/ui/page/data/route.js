@@ -2,12 +2,12 @@
 import {byteOf, fromText, hexOf} from './bytes.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
-/** @typedef {{view: string, key?: Bytes, folder?: Bytes, tab?: string}} Route */
+/** @typedef {{view: string, key?: Bytes, folder?: Bytes, tab?: string, revision?: string}} Route */
 
 /** @type {Record<string, string>} The titles, by the names in the address. */
 export const VIEWS = {cluster: 'Cluster', keys: 'Keys', activity: 'Activity', access: 'Access'};
 
-const PARAMETERS = /** @type {const} */ (['key', 'folder', 'tab']);
+const PARAMETERS = /** @type {const} */ (['key', 'folder', 'tab', 'revision']);
 
 /** @param {Route} route */
 export function linkTo(route) {

@@ -2,7 +2,7 @@
 import {partsBetween} from '../data/colours.js';
 import {counted} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
-import {button, colouredText} from '../widgets/parts.js';
+import {button, colouredText, valueText} from '../widgets/parts.js';
 
 /** @typedef {import('../data/diff.js').Line} Line */
 /** @typedef {(label: string, reveal: () => unknown) => Element} Offer */
@@ -13,15 +13,33 @@ const TAGS = /** @type {const} */ ({same: 'div', gap: 'div', added: 'ins', remov
 /** @type {WeakMap<Line[], number>} The user's choice outlasts the redrawing of a live view. */
 const linesShown = new WeakMap();
 
+/** @param {Line} line  @param {number} from  @param {number} to */
+const markedText = ({parts = [], marks = []}, from, to) =>
+  colouredText(partsBetween(parts, from, to), (bytes) => {
+    const nodes = [];
+    let done = 0;
+    for (const mark of marks) {
+      const [begin, end] = [Math.max(mark[0] - from, 0), Math.min(mark[1] - from, bytes.length)];
+      if (begin >= end) continue;
+      nodes.push(valueText(bytes.slice(done, begin)),
+        h('mark', {}, valueText(bytes.slice(begin, end))));
+      done = end;
+    }
+    from += bytes.length;
+    return [...nodes, valueText(bytes.slice(done))].flat();
+  });
+
 /** @param {Line} line  @param {Offer} offer */
 function lineElement(line, offer) {
-  const {kind, bytes, parts = [], excerpts = [[0, bytes.length]]} = line;
+  const {kind, bytes, excerpts = [[0, bytes.length]]} = line;
+  // Plain "bytes" are the same in both values.
+  const noun = kind === 'same' || line.marks ? 'byte' : `${kind} byte`;
   /** @param {number} from  @param {number} to */
   const omission = (from, to) =>
-    from < to && offer(`… ${counted(to - from, 'byte')} …`, () => delete line.excerpts);
+    from < to && offer(`… ${counted(to - from, noun)} …`, () => delete line.excerpts);
   return h(TAGS[kind], {class: kind},
     excerpts.map(([from, to], at) => [omission(excerpts[at - 1]?.[1] ?? 0, from),
-      ...colouredText(partsBetween(parts, from, to))]),
+      ...markedText(line, from, to)]),
     omission(excerpts[excerpts.length - 1][1], bytes.length));
 }
 

@@ -5,6 +5,7 @@ import {readHistory} from '../api/reads.js';
 import {mayChange} from '../api/rights.js';
 import {diff} from '../data/diff.js';
 import {keyRange} from '../data/ranges.js';
+import {linkTo} from '../data/route.js';
 import {count, size} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
 import {
@@ -27,6 +28,8 @@ export class History {
   found = null;
   /** @type {Map<number, {lines: Line[] | null}>} by revision; null: on its way */
   diffs = new Map();
+  /** @type {number | undefined} The key's mod revision now, if it exists. */
+  current;
   wanted = PAGE_CHANGES;
   readFor = 0;  // what `wanted` was at the last read
   readUnder = '';  // the circumstances() of the last read
@@ -34,34 +37,36 @@ export class History {
   error = null;
 
   /**
-   * @param {import('../data/bytes.js').Bytes} key  @param {() => unknown} onChange
-   * @param {AbortSignal} signal
+   * @param {import('../data/bytes.js').Bytes} key
+   * @param {number} until the revision of the newest change that is shown; 0: no limit
+   * @param {() => unknown} onChange  @param {AbortSignal} signal
    */
-  constructor(key, onChange, signal) {
+  constructor(key, until, onChange, signal) {
     this.key = key;
+    this.until = until;
     this.onChange = onChange;
     this.signal = signal;
     this.draw();
   }
 
-  /** @param {number} [modRevision] of the key now; if that change is shown, nothing is read */
-  async refresh(modRevision) {
-    const {wanted} = this;
+  /** Reads nothing if the newest change is shown already. */
+  async refresh() {
+    const {wanted, current, until} = this;
     const now = circumstances();
     const isValid = wanted === this.readFor && now === this.readUnder && !this.error;
     const shown = isValid ? this.found?.changes[0] : undefined;
-    if (modRevision && modRevision === shown?.modRevision) {
+    if (shown && [current, until].includes(shown.modRevision)) {
       this.draw();
       return true;
     }
     try {
       // A deleted key has no mod revision. Its newest change tells whether anything is new.
-      if (!modRevision && shown?.isDeletion) {
-        const {changes: [newest]} = await readHistory(this.key, 1, this.signal);
+      if (!current && shown?.isDeletion) {
+        const {changes: [newest]} = await readHistory(this.key, 1, this.signal, until);
         if (newest?.modRevision === shown.modRevision) return true;
       }
       // The last change that is shown needs the one before it.
-      const found = await readHistory(this.key, wanted + 1, this.signal);
+      const found = await readHistory(this.key, wanted + 1, this.signal, until);
       if (wanted !== this.wanted) return true;
       const revisions = new Set(
         now === this.readUnder ? found.changes.map((change) => change.modRevision) : []);
@@ -108,13 +113,15 @@ export class History {
     const [what, level] = isDeletion ? ['Deleted', 'bad'] : version === 1 ? ['Created', 'good'] :
       [all[at + 1] ? 'Changed' : 'Oldest value', ''];
     // The oldest value outlasts the compaction of its revision, and can be read until it changed.
+    const readableAt = at > 0 ? all[at - 1].modRevision - 1 : this.found?.compactRevision ?? 0;
     const putBack = () => confirmPutBack('key', this.key, modRevision, this.onChange,
-      Math.max(modRevision, all[at - 1].modRevision - 1));
+      Math.max(modRevision, readableAt));
+    const isCurrent = this.until ? modRevision === this.current : at === 0;
     return h('li', {'data-id': `${modRevision} ${version}`},
       h('div.change', {}, h('strong', {}, `Revision ${count(modRevision)}`), badge(what, level),
         h('span.muted.grow', {}, timeText(origin.time), ' · ', authorText(origin),
           !isDeletion && ` · ${size(value.length)}`),
-        !isDeletion && (at === 0 ? badge('Current', 'accent') :
+        !isDeletion && (isCurrent ? badge('Current', 'accent') :
           changeButton('Restore', 'undo', mayChange(keyRange(this.key)), putBack))),
       !isDeletion && this.differenceOf(change, all[at + 1]));
   }
@@ -124,11 +131,18 @@ export class History {
     const {changes, compactRevision} = this.found;
     const compacted = compactRevision > 0 && changes[changes.length - 1]?.version !== 1 &&
       h('p.muted', {}, `The history before revision ${count(compactRevision)} is compacted.`);
-    if (changes.length === 0) return emptyState('undo', 'This key has no history', compacted);
+    const newest = this.until > 0 && changes[0]?.modRevision !== (this.current ?? 0) &&
+      h('p.muted.later', {}, `Changes after revision ${count(this.until)} are not shown. `,
+        h('a', {href: linkTo({view: 'keys', key: this.key, tab: 'history'})}, 'Show the newest'));
+    if (changes.length === 0) {
+      const title = `This key has no history${newest ? ' up to that revision' : ''}`;
+      return emptyState('undo', title, compacted, newest);
+    }
     const {readFor} = this;
     const older = () => Object.assign(this, {wanted: readFor + PAGE_CHANGES}).refresh();
     const end = changes.length > readFor ? button('Show older changes', older) : compacted;
     return [
+      newest,
       h('ol', {}, changes.slice(0, readFor).map((each, at) => this.item(each, at, changes))),
       this.error ? errorState(this.error, () => this.refresh()) : end,
     ];

@@ -42,14 +42,15 @@ export class KeyPanel {
 
   /**
    * @param {import('../data/bytes.js').Bytes} key  @param {string} tab
+   * @param {number} until the revision at which the history begins; 0: the newest
    * @param {() => unknown} onChange after the user has changed the key  @param {AbortSignal} signal
    */
-  constructor(key, tab, onChange, signal) {
+  constructor(key, tab, until, onChange, signal) {
     this.key = key;
     this.tab = tab;
     this.onChange = onChange;
     this.signal = signal;
-    this.history = new History(key, onChange, signal);
+    this.history = new History(key, until, onChange, signal);
     pulse.events.addEventListener('beat', () => this.kv?.lease && this.countDown(), {signal});
     this.draw();
   }
@@ -89,7 +90,8 @@ export class KeyPanel {
     }
     this.draw();
     if (this.error) return false;
-    return this.tab !== 'history' || this.history.refresh(this.kv?.modRevision);
+    this.history.current = this.kv?.modRevision;
+    return this.tab !== 'history' || this.history.refresh();
   }
 
   async countDown() {

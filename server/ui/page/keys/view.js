@@ -105,14 +105,16 @@ export class KeysView {
   }
 
   /** @param {import('../data/route.js').Route} route */
-  async select({key, folder = '', tab = 'value'}) {
+  async select({key, folder = '', tab = 'value', revision}) {
+    const until = /^\d{1,15}$/.test(revision ?? '') ? Number(revision) : 0;
     // As a bare prefix, "shop" would include the keys of "shopping/".
     if (folder !== '' && !folder.endsWith('/')) folder += '/';
-    if (this.panel instanceof KeyPanel && this.panel.key === key) return this.panel.showTab(tab);
+    if (this.panel instanceof KeyPanel && this.panel.key === key &&
+        this.panel.history.until === until) return this.panel.showTab(tab);
     const signal = this.restart('panel');
     const onChange = () => this.refresh();
     this.panel = key === undefined ? new FolderPanel(folder, onChange, signal) :
-      new KeyPanel(key, tab, onChange, signal);
+      new KeyPanel(key, tab, until, onChange, signal);
     this.details.replaceChildren(this.panel.element);
     this.panel.refresh();
     const kind = key === undefined ? 'folder' : 'key';

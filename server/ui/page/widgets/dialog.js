@@ -14,11 +14,12 @@ let toastTimer = 0;
  * @property {Label} title
  * @property {Child} body
  * @property {Label} action The label of the button that submits.
+ * @property {string} [refusal] The label of the button that cancels.
  * @property {() => Promise<boolean | void>} submit An error or false keeps the dialog open.
  * @property {boolean} [isDangerous] The focus then begins on Cancel.
  * @property {() => boolean} [isPossible] False disables the button that submits.
- * @property {() => boolean} [hasUnsavedInput] Escape then leaves the dialog open, and the browser
- *   asks before it leaves the page.
+ * @property {() => boolean} [hasUnsavedInput] Cancel and Escape then ask first, and so does the
+ *   browser before it leaves the page.
  */
 
 /** @param {Label} label */
@@ -61,12 +62,20 @@ export const oneAtATime = (ask) => async (...all) => {
   isAsking = false;
 };
 
+const askToDiscard = () => openForm({
+  title: 'Discard what you have typed?', body: h('p', {}, 'It has not been saved.'),
+  action: 'Discard', refusal: 'Keep editing', isDangerous: true, submit: async () => {},
+});
+
 /** @param {Form} form  @returns {Promise<boolean>} true if it was submitted with success */
-export function openForm(
-  {title, body, action, submit, isDangerous = false, isPossible = () => true, hasUnsavedInput}) {
+export function openForm({title, body, action, submit, refusal = 'Cancel', isDangerous = false,
+  isPossible = () => true, hasUnsavedInput}) {
+  const leave = async () => {
+    if (!hasUnsavedInput?.() || await askToDiscard()) dialog.close();
+  };
   const heading = h('h2');
   const problem = h('p.problem', {role: 'alert'});
-  const cancel = button('Cancel', () => dialog.close(), {autofocus: isDangerous});
+  const cancel = button(refusal, leave, {autofocus: isDangerous});
   const accept = h('button', {class: isDangerous ? 'danger' : 'primary'});
   const foot = h('div.dialog-foot', {}, cancel, accept);
   foot.addEventListener('click', ignoreSecondClick, true);
@@ -102,7 +111,7 @@ export function openForm(
       form.requestSubmit();
     } else if (event.key === 'Escape' && hasWork()) {
       event.preventDefault();
-      cancel.focus();
+      if (!cancel.disabled) leave();
     }
   };
   const open = new AbortController();

@@ -23,9 +23,12 @@ export const keyText = (key) => h('bdi.key', {dir: 'ltr'},
 /** @param {Bytes} value */
 export const valueText = (value) => runNodes(valueRuns(value));
 
-/** @param {import('../data/colours.js').Part[]} parts */
-export const colouredText = (parts) => parts.flatMap(({kind, bytes}) =>
-  (kind ? h('span', {class: `syntax-${kind}`}, valueText(bytes)) : valueText(bytes)));
+/**
+ * @param {import('../data/colours.js').Part[]} parts
+ * @param {(bytes: Bytes) => (Node | string)[]} textOf gets each part in turn
+ */
+export const colouredText = (parts, textOf = valueText) => parts.flatMap(({kind, bytes}) =>
+  (kind ? h('span', {class: `syntax-${kind}`}, textOf(bytes)) : textOf(bytes)));
 
 /** @param {number} time of a revision; 0: unknown */
 export function timeText(time) {

@@ -16,43 +16,49 @@ import {
 /** @typedef {import('../api/cluster.js').Space} Space */
 
 const ENTRIES_MAX = 10;
-// The member reads the keys again for each folder that is opened.
-const OPENED_MAX = 3;
+const ENTRIES_READ = 20;
+// The member reads the keys again for each depth.
+const DEPTH_MAX = 4;
 // A larger store is measured only when the user asks.
 const UNASKED_KEYS_MAX = 200_000;
 // The rest grows with the store, so an open page makes the member read 1 MB a second on average.
 const BYTES_PER_REST_MS = 1000;
 const REST_MS_MIN = 2000;
+// The rest ends early once the store has grown or shrunk by this share, or its alarms have changed.
+const LARGE_CHANGE = 0.25;
 
 /** @returns {string} a text that changes whenever the figures may have changed */
 const stateOfStore = () => `${pulse.overview?.revision} ${circumstances()}`;
+
+const sizeOfStore = () =>
+  ({bytes: pulse.overview?.bytesInUse ?? 0, alarms: String(pulse.overview?.alarms ?? '')});
 
 /** @param {Space} space */
 const allBytes = (space) => space.bytes + space.historyBytes;
 
 /**
  * One bar for a whole store says nothing. Kubernetes has its keys in "/registry/", and only
- * "compact_rev_key" beside it. `quoratectl du` has the same rule.
- * @param {Space[]} entries the largest first  @param {Space} total
- * @returns {Space | undefined} the folder that should give way to its own entries
+ * "compact_rev_key" beside it.
+ * @param {Awaited<ReturnType<typeof readUsage>>} usage
  */
-function folderToOpen(entries, total) {
+function isLumped({entries, total}) {
   const folders = entries.filter((entry) => entry.isFolder);
-  return folders.find(({key, keys}) =>
+  return folders.some(({key, keys}) =>
     (folders.length === 1 || key === '/') && 2 * keys >= total.keys);
 }
 
-/** @param {Bytes} folder  @param {AbortSignal} signal */
+/**
+ * Chooses the depth as `quoratectl du` does: see ctl/overview/du_command.cc.
+ * @param {Bytes} folder  @param {AbortSignal} signal
+ */
 async function readLargest(folder, signal) {
-  let {entries, total} = await readUsage(folder, ENTRIES_MAX, signal);
-  for (let level = 0; level < OPENED_MAX; ++level) {
-    const opened = folderToOpen(entries, total);
-    if (!opened) break;
-    const inner = await readUsage(opened.key, ENTRIES_MAX, signal);
-    entries = [...entries.filter((entry) => entry !== opened), ...inner.entries]
-      .sort((a, b) => allBytes(b) - allBytes(a)).slice(0, ENTRIES_MAX);
+  let usage = await readUsage(folder, 1, ENTRIES_READ, signal);
+  for (let depth = 2; depth <= DEPTH_MAX && isLumped(usage); ++depth) {
+    const deeper = await readUsage(folder, depth, ENTRIES_READ, signal);
+    if (!deeper.entries.some((entry) => entry.isFolder)) break;
+    usage = deeper;
   }
-  return {entries, total};
+  return {...usage, entries: usage.entries.slice(0, ENTRIES_MAX)};
 }
 
 export class SpaceCard {
@@ -65,7 +71,7 @@ export class SpaceCard {
   error = null;
   keys = 0;
   /** What the last measurement began with. It has no end while it runs. */
-  last = {store: '', rights: '', beginMs: 0, endMs: Infinity};
+  last = {store: '', rights: '', alarms: '', bytes: 0, beginMs: 0, endMs: Infinity};
 
   /**
    * @param {Bytes} folder  @param {'here' | 'in the tree'} opens where a click opens a folder
@@ -94,15 +100,19 @@ export class SpaceCard {
 
   async keepTrue() {
     await refreshRights();
-    const {store, rights, endMs} = this.last;
+    const {store, rights, alarms, bytes, beginMs, endMs} = this.last;
     if (endMs === Infinity || this.stage !== 'measuring') return;
     if (rights !== rightsVersion()) {
       Object.assign(this, {stage: 'waiting', usage: null, error: null}).start(this.keys);
       return;
     }
-    const restMs = Math.max(REST_MS_MIN, (pulse.overview?.bytesInUse ?? 0) / BYTES_PER_REST_MS);
+    const now = sizeOfStore();
+    const isUrgent = this.error || alarms !== now.alarms ||
+      Math.abs(now.bytes - bytes) > LARGE_CHANGE * bytes;
+    const restMs =
+      Math.max(REST_MS_MIN, isUrgent ? endMs - beginMs : now.bytes / BYTES_PER_REST_MS);
     const isDue = this.keys <= UNASKED_KEYS_MAX && performance.now() >= endMs + restMs;
-    if (isDue && store !== stateOfStore()) this.read();
+    if (isDue && (isUrgent || store !== stateOfStore())) this.read();
     else this.draw();
   }
 
@@ -116,7 +126,8 @@ export class SpaceCard {
   async read() {
     const running = (this.last = {...this.last, endMs: Infinity});
     await refreshRights();
-    const begun = {store: stateOfStore(), rights: rightsVersion(), beginMs: performance.now()};
+    const begun = {store: stateOfStore(), rights: rightsVersion(), ...sizeOfStore(),
+      beginMs: performance.now()};
     const result = await readLargest(this.folder, this.signal)
       .then((usage) => ({usage, error: null}), (error) => ({error}));
     if (running !== this.last) return;

@@ -337,7 +337,13 @@ class Del final : public v3::ClientCommand {
       return count;
     }
     const auto response = context.ask(rpc::kDeleteRange, request);
-    if (!response) return response.error();
+    if (!response) {
+      Failure failure = response.error();
+      if (failure.after == v3::kRequestWasSent && !request.range_end().empty()) {
+        failure.after = "The request was sent, so the keys may be deleted. Check with `log`.\n";
+      }
+      return failure;
+    }
     const auto printed = context.printer().del(*response);
     note_undo(context, {response->deleted(), response->header().revision() - 1}, args);
     if (!printed) return printed.error();

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "common/client/errors.h"
 #include "common/text/go_text.h"
 #include "common/text/shell_word.h"
 #include "ctl/browse/browse_command.h"
@@ -201,15 +202,18 @@ class Get final : public v3::ClientCommand {
            request.sort_target() == pb::RangeRequest::KEY &&
            request.sort_order() != pb::RangeRequest::DESCEND && !get_.stream;
   }
-  // These three return true if a key was found.
+  // These return true if a key was found.
   Outcome<bool> print_range(v3::Context& context, const browse::Sources& sources,
                             const pb::RangeRequest& request, v3::Decoder& decoder);
   Outcome<bool> print_pages(v3::Context& context, browse::Source& source,
                             const pb::RangeRequest& request, v3::Decoder& decoder) const;
   Outcome<bool> print_matches(v3::Context& context, browse::Source& source,
                               const pb::RangeRequest& request, v3::Decoder& decoder);
-  static Result<pb::RangeResponse> stream(v3::Client& client, const pb::RangeRequest& request,
-                                          v3::Deadline deadline);
+  Outcome<bool> print_stream(v3::Context& context, const browse::Sources& sources,
+                             const pb::RangeRequest& request, v3::Decoder& decoder);
+  Outcome<bool> print_response(v3::Context& context, const browse::Sources& sources,
+                               const pb::RangeRequest& request, const pb::RangeResponse& response,
+                               v3::Decoder& decoder);
   static Outcome<> print_count(v3::Context& context, const pb::RangeResponse& response);
   void hint_at_v2(v3::Context& context, v3::Client& client, const pb::RangeRequest& request);
   bool hint_at_prefix(v3::Context& context, v3::Client& client, pb::RangeRequest request);
@@ -257,27 +261,65 @@ Outcome<bool> Get::print_range(v3::Context& context, const browse::Sources& sour
   // RangeStream refuses a sort order, also one that the user has only implied.
   const bool has_implied_order =
       get_.order.empty() && request.sort_order() != pb::RangeRequest::NONE;
-  const auto response = get_.stream && !has_implied_order
-                            ? stream(*sources.client, request, context.deadline())
-                            : sources.named().range(request);
-  if (!response) return Failure{kExitError, response.error().message};
+  if (get_.stream && !has_implied_order) return print_stream(context, sources, request, decoder);
+  const auto response = sources.named().range(request);
+  if (response) return print_response(context, sources, request, *response, decoder);
+  const Error& error = response.error();
+  const bool may_be_long =
+      sources.client && !request.range_end().empty() && !get_.count_only &&
+      (client::is_too_large(error) || sources.client->has_timed_out_at_server(error));
+  return Failure{
+      kExitError, error.message,
+      may_be_long ? "To read a large range in parts, add --stream, or use `export`.\n" : ""};
+}
+
+// Keys and values come in order, and the last message has the other fields. The simple format needs
+// none of those, so it prints each part as it comes.
+Outcome<bool> Get::print_stream(v3::Context& context, const browse::Sources& sources,
+                                const pb::RangeRequest& request, v3::Decoder& decoder) {
+  const bool prints_parts = context.printer().format() == v3::OutputFormat::simple && !is_raw_;
+  pb::RangeResponse rest;
+  Outcome<bool> printed = false;
+  const auto take = [&](const std::string& bytes) -> Status {
+    const auto message = grpc::parse_message<pb::RangeStreamResponse>(bytes);
+    if (!message) return message.error();
+    const pb::RangeResponse& part = message->range_response();
+    if (!prints_parts || part.kvs().empty()) {
+      rest.MergeFrom(part);
+      return {};
+    }
+    printed = print_response(context, sources, request, part, decoder);
+    if (!context.out()) printed = Failure{kExitError, {}};  // main() reports the lost output
+    return printed ? Status{} : etcd_error::kCanceled();
+  };
+  const Status done = sources.client->receive(rpc::kRangeStream, request, std::nullopt, take,
+                                              context.flags().command_timeout);
+  if (!printed) return printed;
+  if (!done) return Failure{kExitError, v3::error_text(done.error())};
+  return *printed ? printed : print_response(context, sources, request, rest, decoder);
+}
+
+Outcome<bool> Get::print_response(v3::Context& context, const browse::Sources& sources,
+                                  const pb::RangeRequest& request,
+                                  const pb::RangeResponse& response, v3::Decoder& decoder) {
   if (is_raw_) {
-    const auto printed = v3::print_raw(*response, request.key(), context.out());
+    const auto printed = v3::print_raw(response, request.key(), context.out());
     return printed ? Outcome<bool>{true} : printed.error();
   }
   v3::Printer& printer = context.printer();
   if (const auto chosen = choose_values(printer); !chosen) return chosen.error();
-  if (response->count() == 0 && sources.client && wants_hints(context.err())) {
+  if (response.count() == 0 && response.kvs().empty() && sources.client &&
+      wants_hints(context.err())) {
     v3::Client& client = *sources.client;
     const bool is_one_key = request.range_end().empty();
     const bool has_hinted = is_one_key && hint_at_prefix(context, client, request);
     if (!has_hinted && (is_one_key || get_.prefix)) hint_at_v2(context, client, request);
   }
   const auto printed =
-      get_.count_only ? print_count(context, *response) : decoder.print(*response, printer);
+      get_.count_only ? print_count(context, response) : decoder.print(response, printer);
   if (!printed) return printed.error();
   // The count includes the keys that the revision filters omit.
-  return get_.count_only ? response->count() > 0 : !response->kvs().empty();
+  return get_.count_only ? response.count() > 0 : !response.kvs().empty();
 }
 
 Outcome<bool> Get::print_pages(v3::Context& context, browse::Source& source,
@@ -340,22 +382,6 @@ void Get::hint_at_v2(v3::Context& context, v3::Client& client, const pb::RangeRe
   context.err() << fmt::format(
       "Only the v2 API has keys at {}. Set ETCDCTL_API=2, or run: {}\n", go_quoted(path),
       shell_command(root().name() + (get_.prefix ? " --v2 ls" : " --v2 get"), {path}));
-}
-
-// Merges the messages of a streamed response. Keys and values come in order, and the last message
-// has the other fields.
-Result<pb::RangeResponse> Get::stream(v3::Client& client, const pb::RangeRequest& request,
-                                      v3::Deadline deadline) {
-  pb::RangeResponse whole;
-  const Status done =
-      client.receive(rpc::kRangeStream, request, deadline, [&](const std::string& bytes) -> Status {
-        const auto part = grpc::parse_message<pb::RangeStreamResponse>(bytes);
-        if (!part) return part.error();
-        whole.MergeFrom(part->range_response());
-        return {};
-      });
-  if (!done) return Error{done.error().code, v3::error_text(done.error())};
-  return whole;
 }
 
 }  // namespace

@@ -243,6 +243,11 @@ Outcome<Credentials> Context::credentials() {
   return who.password.empty() ? Credentials{} : who;
 }
 
+Failure call_failure(const Client& client, rpc::Route method, const Error& error) {
+  const bool is_open = method.repeat == rpc::Repeat::no && client.has_timed_out_at_server(error);
+  return {kExitError, error_text(error), is_open ? kRequestWasSent : ""};
+}
+
 Deadline Context::deadline() const {
   return std::chrono::steady_clock::now() + flags_.command_timeout;
 }

@@ -21,6 +21,11 @@ namespace quorate::ctl::v3 {
 // Whether --command-timeout limits a call. Some of etcdctl's calls have no time limit.
 enum class TimeLimit : std::uint8_t { command_timeout, none };
 
+inline constexpr const char* kRequestWasSent =
+    "The request was sent, so it may still take effect.\n";
+// Has status 1. After the timeout of a write, kRequestWasSent follows the error.
+[[nodiscard]] Failure call_failure(const Client& client, rpc::Route method, const Error& error);
+
 class Context {
  public:
   // The arguments must outlive the context.
@@ -57,7 +62,7 @@ class Context {
     const auto client = connect();
     if (!client) return client.error();
     auto response = (*client)->call(method, request, until);
-    if (!response) return Failure{kExitError, error_text(response.error())};
+    if (!response) return call_failure(**client, method, response.error());
     return std::move(*response);
   }
   // Requires: client_config() succeeded.

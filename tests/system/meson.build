@@ -185,6 +185,7 @@ process_tests = {
   'limits/full_memory' : {},
   'limits/huge_value' : {'timeout' : 300, 'suite' : 'on-demand'},  # moves over a gigabyte
   'limits/large_requests' : {},
+  'limits/large_store' : {'args' : with_ctl, 'timeout' : 180},
   'limits/last_bytes' : {},
   'limits/replay_memory' : {'timeout' : 180},
   'limits/history_limits' : {'args' : with_ctl, 'timeout' : 180},

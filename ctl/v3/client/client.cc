@@ -210,18 +210,32 @@ Result<std::string> Client::call_bytes(rpc::Route method, std::string request, D
 }
 
 Status Client::receive(rpc::Route method, const google::protobuf::Message& request,
-                       Deadline deadline, const Take& take) {
+                       Deadline deadline, const Take& take, std::optional<nanoseconds> pause_max) {
   std::optional<Status> end;
+  Timer pause{loop_};
+  const auto await_part = [&] {
+    if (!pause_max) return;
+    pause.set(*pause_max, [&] {
+      if (!end) end = etcd_error::kDeadlineExceeded();
+    });
+  };
+  await_part();
   const auto call = core().start_stream(
       method, request.SerializeAsString(), patient(deadline, {}),
       [&](const std::string& part) {
         if (end) return;
         if (Status taken = take(part); !taken) end = std::move(taken);
+        await_part();
       },
       [&](Status status) {
         if (!end) end = std::move(status);
       });
   return await(end);
+}
+
+bool Client::has_timed_out_at_server(const Error& error) const {
+  return client::contains(error.message, etcd_error::kTimedOut.text()) ||
+         (mentions(error.message, etcd_error::kDeadlineExceeded) && channel().has_connection());
 }
 
 void Client::complain() {

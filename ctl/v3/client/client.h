@@ -83,9 +83,12 @@ class Client {
 
   // A call with a streamed response. `take` gets each message, and ends the call by returning an
   // error. The call is repeated like call(), but only until the first message arrives.
+  // `pause_max` limits the wait for each message.
   using Take = std::function<Status(const std::string& part)>;
   Status receive(rpc::Route method, const google::protobuf::Message& request, Deadline deadline,
-                 const Take& take);
+                 const Take& take, std::optional<std::chrono::nanoseconds> pause_max = {});
+  // True if a call has failed like this after its request had left, or may have.
+  [[nodiscard]] bool has_timed_out_at_server(const Error& error) const;
 
   // Starts a stream without waiting for it. It is never repeated.
   enum class NeedsLeader : bool { no, yes };  // yes: the call fails while there is no leader

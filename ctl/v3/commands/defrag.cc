@@ -40,12 +40,14 @@ class Defrag final : public ClientCommand {
     for (const std::string& endpoint : *endpoints) {
       const auto began = std::chrono::steady_clock::now();
       std::string error;
+      bool goes_on = false;
       if (const auto client = context.connect_to(endpoint); !client) {
         if (!is_of_one_member(client.error())) return client.error();
         error = client.error().text;
       } else if (const auto done = (*client)->call(rpc::kDefragment, {}, context.deadline());
                  !done) {
         error = error_text(done.error());
+        goes_on = (*client)->has_timed_out_at_server(done.error());
       }
       const std::string took = go_duration(std::chrono::steady_clock::now() - began);
       if (error.empty()) {
@@ -56,6 +58,7 @@ class Defrag final : public ClientCommand {
         has_failed = true;
         context.err() << fmt::format("Failed to defragment etcd member[{}]. took {}. ({})\n",
                                      endpoint, took, error);
+        if (goes_on) context.err() << "A member that has begun to defragment goes on with it.\n";
       }
     }
     if (has_failed) return Failure{kExitError, {}};

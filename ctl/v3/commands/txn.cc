@@ -126,7 +126,7 @@ class Txn final : public ClientCommand {
     }
     const auto response = (*client)->call(rpc::kTxn, request, std::nullopt);
     if (!response) {
-      Failure failure{kExitError, error_text(response.error())};
+      Failure failure = call_failure(**client, rpc::kTxn, response.error());
       if (is_denied(context, failure))
         failure.after = denial_lines(context.flags(), keys_in_words(request));
       return failure;

@@ -248,7 +248,8 @@ Failure call_failure(const Client& client, rpc::Route method, const Error& error
   return {kExitError, error_text(error), is_open ? kRequestWasSent : ""};
 }
 
-Deadline Context::deadline() const {
+Deadline Context::deadline(TimeLimit limit) const {
+  if (limit == TimeLimit::only_if_set && !has_deadline_flag()) return std::nullopt;
   return std::chrono::steady_clock::now() + flags_.command_timeout;
 }
 

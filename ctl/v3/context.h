@@ -18,8 +18,8 @@
 
 namespace quorate::ctl::v3 {
 
-// Whether --command-timeout limits a call. Some of etcdctl's calls have no time limit.
-enum class TimeLimit : std::uint8_t { command_timeout, none };
+// Whether --command-timeout limits a call by default. Some of etcdctl's calls have no such default.
+enum class TimeLimit : std::uint8_t { command_timeout, only_if_set };
 
 inline constexpr const char* kRequestWasSent =
     "The request was sent, so it may still take effect.\n";
@@ -57,11 +57,9 @@ class Context {
   template <class Response, class Request>
   Outcome<Response> ask(rpc::Method<Request, Response> method, const Request& request,
                         TimeLimit limit = TimeLimit::command_timeout) {
-    if (const auto config = client_config(); !config) return config.error();  // may prompt the user
-    const Deadline until = limit == TimeLimit::none ? std::nullopt : deadline();
-    const auto client = connect();
+    const auto client = connect();  // may prompt the user
     if (!client) return client.error();
-    auto response = (*client)->call(method, request, until);
+    auto response = (*client)->call(method, request, deadline(limit));
     if (!response) return call_failure(**client, method, response.error());
     return std::move(*response);
   }
@@ -69,7 +67,7 @@ class Context {
   Printer& printer() { return *printer_; }
 
   // The deadline for a command that begins now.
-  [[nodiscard]] Deadline deadline() const;
+  [[nodiscard]] Deadline deadline(TimeLimit limit = TimeLimit::command_timeout) const;
   // True if the user has set --command-timeout, by flag, by variable or in a saved context.
   [[nodiscard]] bool has_deadline_flag() const { return is_set("command-timeout"); }
   // The same for any global flag. A saved context counts only after client_config().

@@ -132,7 +132,8 @@ Error no_renewal_response() {
   return {Code::deadline_exceeded, "no response from the cluster"};
 }
 
-Result<pb::LeaseKeepAliveResponse> keep_alive_once(Client& client, std::int64_t lease) {
+Result<pb::LeaseKeepAliveResponse> keep_alive_once(Client& client, std::int64_t lease,
+                                                   Deadline deadline) {
   std::optional<Result<pb::LeaseKeepAliveResponse>> response;
   ReconnectingStream* opened = nullptr;
   ReconnectingStream stream{client,
@@ -151,7 +152,12 @@ Result<pb::LeaseKeepAliveResponse> keep_alive_once(Client& client, std::int64_t 
                                  },
                              .ended = [&](const Error& error) { response = error; }}};
   opened = &stream;
-  client.loop().run_until([&] { return response.has_value(); });
+  const auto has_response = [&] { return response.has_value(); };
+  if (!deadline) {
+    client.loop().run_until(has_response);
+  } else if (!client.loop().run_until(has_response, *deadline)) {
+    return etcd_error::kDeadlineExceeded();
+  }
   if (*response && (*response)->ttl() <= 0) return lease_not_found();
   return std::move(*response);
 }

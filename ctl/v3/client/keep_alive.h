@@ -66,6 +66,7 @@ class KeepAlive {
 [[nodiscard]] Error no_renewal_response();
 
 // Renews the lease once. Error if it does not exist: "etcdserver: requested lease not found".
-Result<pb::LeaseKeepAliveResponse> keep_alive_once(Client& client, std::int64_t lease);
+Result<pb::LeaseKeepAliveResponse> keep_alive_once(Client& client, std::int64_t lease,
+                                                   Deadline deadline = {});
 
 }  // namespace quorate::ctl::v3

@@ -166,7 +166,7 @@ class LeaseTimeToLive final : public ClientCommand {
     pb::LeaseTimeToLiveRequest request;
     request.set_id(*id);
     request.set_keys(has_keys_);
-    const auto response = context.ask(rpc::kLeaseTimeToLive, request, TimeLimit::none);
+    const auto response = context.ask(rpc::kLeaseTimeToLive, request, TimeLimit::only_if_set);
     if (!response) return bad_connection(response.error());
     if (response->grantedttl() == 0) warn_of_rounded_lease(context, args[0]);
     return context.printer().print(
@@ -193,7 +193,7 @@ class LeaseList final : public ClientCommand {
 
   Outcome<> run(Context& context, const std::vector<std::string>&) override {
     if (is_long_) return list_leases_long(context);
-    const auto response = context.ask(rpc::kLeaseLeases, {}, TimeLimit::none);
+    const auto response = context.ask(rpc::kLeaseLeases, {}, TimeLimit::only_if_set);
     if (!response) return bad_connection(response.error());
     return context.printer().print(leases_report(*response));
   }

@@ -43,7 +43,7 @@ class LeaseKeepAlive final : public ClientCommand {
     const auto client = context.connect();
     if (!client) return client.error();
     if (!is_once_) return keep(context, **client, *id);
-    const auto response = keep_alive_once(**client, *id);
+    const auto response = keep_alive_once(**client, *id, context.deadline(TimeLimit::only_if_set));
     if (!response) return Failure{kExitBadConnection, error_text(response.error())};
     return context.printer().print(renewal_report(*response));
   }

@@ -124,7 +124,8 @@ class Txn final : public ClientCommand {
     if (must_succeed_) {
       if (auto checked = check_for_status(context, request); !checked) return checked;
     }
-    const auto response = (*client)->call(rpc::kTxn, request, std::nullopt);
+    const auto response =
+        (*client)->call(rpc::kTxn, request, context.deadline(TimeLimit::only_if_set));
     if (!response) {
       Failure failure = call_failure(**client, rpc::kTxn, response.error());
       if (is_denied(context, failure))

@@ -44,7 +44,7 @@ class RoleAdd final : public ClientCommand {
     if (args.size() != 1) return wrong_args();
     pb::AuthRoleAddRequest request;
     request.set_name(args[0]);
-    const auto response = context.ask(rpc::kRoleAdd, request, TimeLimit::none);
+    const auto response = context.ask(rpc::kRoleAdd, request, TimeLimit::only_if_set);
     if (!response) return response.error();
     return context.printer().print(confirmation(*response, "Role " + args[0] + " created"));
   }
@@ -63,7 +63,7 @@ class RoleDelete final : public ClientCommand {
     if (args.size() != 1) return wrong_args();
     pb::AuthRoleDeleteRequest request;
     request.set_role(args[0]);
-    const auto response = context.ask(rpc::kRoleDelete, request, TimeLimit::none);
+    const auto response = context.ask(rpc::kRoleDelete, request, TimeLimit::only_if_set);
     if (!response) return response.error();
     return context.printer().print(confirmation(*response, "Role " + args[0] + " deleted"));
   }
@@ -82,7 +82,7 @@ class RoleGet final : public ClientCommand {
     if (args.size() != 1) return wrong_args();
     pb::AuthRoleGetRequest request;
     request.set_role(args[0]);
-    const auto response = context.ask(rpc::kRoleGet, request, TimeLimit::none);
+    const auto response = context.ask(rpc::kRoleGet, request, TimeLimit::only_if_set);
     if (!response) return response.error();
     return context.printer().print(role_report(args[0], *response));
   }
@@ -99,7 +99,7 @@ class RoleList final : public ClientCommand {
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (!args.empty()) return wrong_args();
-    const auto response = context.ask(rpc::kRoleList, {}, TimeLimit::none);
+    const auto response = context.ask(rpc::kRoleList, {}, TimeLimit::only_if_set);
     if (!response) return response.error();
     std::string text;
     std::string field = "\"Roles\" :";
@@ -151,7 +151,7 @@ class RoleGrant final : public ClientCommand {
     request.mutable_perm()->set_permtype(*type);
     request.mutable_perm()->set_key(std::move(range->key));
     request.mutable_perm()->set_range_end(std::move(range->end));
-    const auto response = context.ask(rpc::kRoleGrantPermission, request, TimeLimit::none);
+    const auto response = context.ask(rpc::kRoleGrantPermission, request, TimeLimit::only_if_set);
     if (!response) return response.error();
     return context.printer().print(confirmation(*response, "Role " + args[0] + " updated"));
   }
@@ -185,7 +185,7 @@ class RoleRevoke final : public ClientCommand {
     request.set_role(args[0]);
     request.set_key(range->key);
     request.set_range_end(range->end);
-    const auto response = context.ask(rpc::kRoleRevokePermission, request, TimeLimit::none);
+    const auto response = context.ask(rpc::kRoleRevokePermission, request, TimeLimit::only_if_set);
     if (!response) return response.error();
     const std::string keys =
         range->end.empty() ? "key " + args[1] : "range " + interval_text(args[1], range->end);

@@ -77,7 +77,7 @@ class UserAdd final : public ClientCommand {
       if (!usable) return usable;
       if (auto checked = check_tls_for_new_password(context); !checked) return checked;
     }
-    const auto response = context.ask(rpc::kUserAdd, request, TimeLimit::none);
+    const auto response = context.ask(rpc::kUserAdd, request, TimeLimit::only_if_set);
     if (!response) return response.error();
     return context.printer().print(confirmation(*response, "User " + request.name() + " created"));
   }
@@ -126,7 +126,7 @@ class UserDelete final : public ClientCommand {
     if (args.size() != 1) return wrong_args();
     pb::AuthUserDeleteRequest request;
     request.set_name(args[0]);
-    const auto response = context.ask(rpc::kUserDelete, request, TimeLimit::none);
+    const auto response = context.ask(rpc::kUserDelete, request, TimeLimit::only_if_set);
     if (!response) return response.error();
     return context.printer().print(confirmation(*response, "User " + args[0] + " deleted"));
   }
@@ -150,7 +150,8 @@ class UserGet final : public ClientCommand {
     if (!client) return client.error();
     pb::AuthUserGetRequest request;
     request.set_name(args[0]);
-    const auto response = (*client)->call(rpc::kUserGet, request, {});
+    const auto response =
+        (*client)->call(rpc::kUserGet, request, context.deadline(TimeLimit::only_if_set));
     if (!response) return Failure{kExitError, error_text(response.error())};
     if (!has_detail_) {
       std::string text = "User: " + args[0] + "\nRoles:";
@@ -169,7 +170,8 @@ class UserGet final : public ClientCommand {
   static Outcome<> show_role(Context& context, Client& client, const std::string& role) {
     pb::AuthRoleGetRequest request;
     request.set_role(role);
-    const auto response = client.call(rpc::kRoleGet, request, {});
+    const auto response =
+        client.call(rpc::kRoleGet, request, context.deadline(TimeLimit::only_if_set));
     if (!response) return Failure{kExitError, error_text(response.error())};
     return context.printer().print(role_report(role, *response));
   }
@@ -188,7 +190,7 @@ class UserList final : public ClientCommand {
 
   Outcome<> run(Context& context, const std::vector<std::string>& args) override {
     if (!args.empty()) return wrong_args();
-    const auto response = context.ask(rpc::kUserList, {}, TimeLimit::none);
+    const auto response = context.ask(rpc::kUserList, {}, TimeLimit::only_if_set);
     if (!response) return response.error();
     std::string text;
     for (const std::string& user : response->users()) text += user + '\n';
@@ -223,7 +225,7 @@ class UserPassword final : public ClientCommand {
     pb::AuthUserChangePasswordRequest request;
     request.set_name(args[0]);
     request.set_password(*password);
-    const auto response = context.ask(rpc::kUserChangePassword, request, TimeLimit::none);
+    const auto response = context.ask(rpc::kUserChangePassword, request, TimeLimit::only_if_set);
     if (!response) return response.error();
     return context.printer().print(confirmation(*response, "Password updated"));
   }
@@ -248,7 +250,7 @@ class UserGrantRole final : public ClientCommand {
     pb::AuthUserGrantRoleRequest request;
     request.set_user(args[0]);
     request.set_role(args[1]);
-    const auto response = context.ask(rpc::kUserGrantRole, request, TimeLimit::none);
+    const auto response = context.ask(rpc::kUserGrantRole, request, TimeLimit::only_if_set);
     if (!response) return response.error();
     return context.printer().print(
         confirmation(*response, fmt::format("Role {} is granted to user {}", args[1], args[0])));
@@ -271,7 +273,7 @@ class UserRevokeRole final : public ClientCommand {
     pb::AuthUserRevokeRoleRequest request;
     request.set_name(args[0]);
     request.set_role(args[1]);
-    const auto response = context.ask(rpc::kUserRevokeRole, request, TimeLimit::none);
+    const auto response = context.ask(rpc::kUserRevokeRole, request, TimeLimit::only_if_set);
     if (!response) return response.error();
     return context.printer().print(
         confirmation(*response, fmt::format("Role {} is revoked from user {}", args[1], args[0])));

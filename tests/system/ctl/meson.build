@@ -6,7 +6,7 @@ test(
 )
 
 foreach name : [
-  'data_copy', 'file_hash', 'migrate', 'mirror', 'saved_files', 'utility', 'v2_watch',
+  'arguments', 'data_copy', 'file_hash', 'migrate', 'mirror', 'saved_files', 'utility', 'v2_watch',
 ]
   test(
     'ctl_' + name,
@@ -19,8 +19,8 @@ foreach name : [
 endforeach
 
 foreach name : [
-  'copy', 'costs', 'decode', 'edit', 'list', 'objects', 'past', 'pattern', 'prune', 'undo_note',
-  'when',
+  'copy', 'costs', 'decode', 'directory', 'edit', 'list', 'objects', 'past', 'pattern', 'prune',
+  'undo_note', 'when',
 ]
   foreach suffix, server : {'' : ['--server', quorate], '_etcd' : []}
     test(
@@ -43,7 +43,7 @@ test(
 )
 
 # Without --server, these tests start etcd.
-foreach name : ['condition', 'export', 'import', 'key_flags']
+foreach name : ['condition', 'env_names', 'export', 'import', 'key_flags']
   foreach suffix, server : {'' : ['--server', quorate], '_etcd' : []}
     test(
       'ctl_' + name + suffix,

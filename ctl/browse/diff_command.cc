@@ -5,9 +5,9 @@
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
 #include "ctl/browse/diff_printer.h"
-#include "ctl/browse/plan.h"
 #include "ctl/browse/read/changed_keys.h"
 #include "ctl/v3/output/decoding.h"
+#include "ctl/writes/plan.h"
 
 namespace quorate::ctl::browse {
 namespace {
@@ -93,7 +93,7 @@ class Diff final : public BrowseCommand {
     View new_view{newer, *to};
     DiffPrinter printer{run.context.out(), run.style,
                         is_keys_only_ ? Values::hidden : Values::shown, *decoder_};
-    Totals totals;
+    writes::Totals totals;
     ProgressLine progress{run.context.err()};
     const auto print = [&](const Difference& difference) {
       progress.clear();

@@ -12,13 +12,13 @@
 #include "common/text/typed_time.h"
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/commands.h"
-#include "ctl/browse/plan.h"
 #include "ctl/browse/read/changed_keys.h"
 #include "ctl/browse/read/past_watch.h"
 #include "ctl/browse/undo_line.h"
 #include "ctl/shell/text/pattern.h"
 #include "ctl/v3/client/key_range.h"
 #include "ctl/v3/client/kube_objects.h"
+#include "ctl/writes/plan.h"
 
 namespace quorate::ctl::browse {
 namespace {
@@ -227,9 +227,10 @@ class Undoing {
   }
 
   Status add_step(const char* action, const Difference& change, std::string_view note) {
-    const Subject subject = totals_.add(change);
+    const v3::Subject subject = totals_.add(change);
     show_step(action, change.key(), note);
-    return options_.is_dry_run ? Status{} : plan_.add_change(subject, change, Guard::unchanged);
+    return options_.is_dry_run ? Status{}
+                               : plan_.add_change(subject, change, writes::Guard::unchanged);
   }
 
   void show_step(std::string_view action, const std::string& key, std::string_view note) {
@@ -286,7 +287,7 @@ class Undoing {
                          << std::flush;
     });
     const Status written =
-        plan_.carry_out(run_.store(), [&](const std::string& key, StepResult result) {
+        plan_.carry_out(run_.store(), [&](const std::string& key, writes::StepResult result) {
           on_step(key, result);
           return Status{};
         });
@@ -304,13 +305,13 @@ class Undoing {
     return {};
   }
 
-  void on_step(const std::string& key, StepResult result) {
-    if (result == StepResult::done) {
+  void on_step(const std::string& key, writes::StepResult result) {
+    if (result == writes::StepResult::done) {
       ++done_;
     } else {
       progress_.clear();
-      run_.context.err() << "Not restored: " << run_.style.key(key) << " (" << reason_text(result)
-                         << ")\n";
+      run_.context.err() << "Not restored: " << run_.style.key(key) << " ("
+                         << writes::reason_text(result) << ")\n";
     }
     if (!progress_.is_due()) return;
     progress_.show(
@@ -334,8 +335,8 @@ class Undoing {
   const bool has_words_;
   JsonList json_;
   ProgressLine progress_;
-  Plan plan_;
-  Totals totals_;
+  writes::Plan plan_;
+  writes::Totals totals_;
   std::string neighbour_;  // the first one
   std::int64_t skips_ = 0;
   std::int64_t done_ = 0;

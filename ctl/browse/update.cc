@@ -135,7 +135,7 @@ Status Update::add_pair(const Difference& pair) {
     ++unchanged_;
     return {};
   }
-  const Subject subject = totals_.add(pair);
+  const v3::Subject subject = totals_.add(pair);
   if (options_.flags.is_diff) {
     progress_.clear();
     printer_.print(pair);
@@ -146,7 +146,8 @@ Status Update::add_pair(const Difference& pair) {
       listed_puts_ += fmt::format("{} {}\n", pair.before == nullptr ? "create" : "change",
                                   style_.key(pair.key()));
     }
-    return options_.is_dry_run ? Status{} : plan_.add_change(subject, pair, Guard::unchanged);
+    return options_.is_dry_run ? Status{}
+                               : plan_.add_change(subject, pair, writes::Guard::unchanged);
   }
   // The deletions have a limit of their own, so that many other steps cannot hide them.
   if (totals_.deleted <= kListedStepsMax) {
@@ -156,7 +157,8 @@ Status Update::add_pair(const Difference& pair) {
   mvccpb::KeyValue kv;
   kv.set_key(pair.key());
   kv.set_mod_revision(pair.before->mod_revision);
-  return deletions_.add((subject == Subject::key ? kOfKey : kOfObject) + kv.SerializeAsString());
+  return deletions_.add((subject == v3::Subject::key ? kOfKey : kOfObject) +
+                        kv.SerializeAsString());
 }
 
 // A source that shares no key with the prefix is most likely meant for another prefix.
@@ -262,7 +264,7 @@ Status Update::complete_plan() {
     if (!kv) return kv.error();
     const Entry present = entry_of(std::move(*kv));
     return plan_.add_change(v3::subject_of(bytes[0] == kOfObject), {&present, nullptr},
-                            Guard::unchanged);
+                            writes::Guard::unchanged);
   });
   if (!done) return done;
   const auto denied = plan_.first_denied_key(store_, options_.scope.prefix);
@@ -276,17 +278,18 @@ Status Update::write() {
   const auto before = store_.readable_revision(0, options_.scope.prefix);
   if (!before) return before.error();
   Status done =
-      plan_.carry_out(store_, [this](const std::string& key, StepResult result) -> Status {
+      plan_.carry_out(store_, [this](const std::string& key, writes::StepResult result) -> Status {
         // The deletions must not follow, because this key may be the new name of a deleted one.
-        if (result == StepResult::denied || result == StepResult::too_large) {
-          return Error{Code::aborted,
-                       fmt::format("stopped at {} ({})", style_.key(key), reason_text(result))};
+        if (result == writes::StepResult::denied || result == writes::StepResult::too_large) {
+          return Error{Code::aborted, fmt::format("stopped at {} ({})", style_.key(key),
+                                                  writes::reason_text(result))};
         }
-        if (result == StepResult::done) {
+        if (result == writes::StepResult::done) {
           ++done_;
         } else {
           progress_.clear();
-          context_.err() << "Skipped: " << style_.key(key) << " (" << reason_text(result) << ")\n";
+          context_.err() << "Skipped: " << style_.key(key) << " (" << writes::reason_text(result)
+                         << ")\n";
         }
         if (progress_.is_due()) {
           progress_.show(progress_bar(static_cast<std::uint64_t>(done_),

@@ -13,7 +13,7 @@
 
 #include "ctl/browse/browse_command.h"
 #include "ctl/browse/diff_printer.h"
-#include "ctl/browse/plan.h"
+#include "ctl/writes/plan.h"
 
 namespace quorate::ctl::browse {
 
@@ -45,7 +45,7 @@ class Update {
   Update(v3::Context& context, Store& store, Style style, Options options);
 
   [[nodiscard]] View& view() { return view_; }
-  [[nodiscard]] const Totals& totals() const { return totals_; }
+  [[nodiscard]] const writes::Totals& totals() const { return totals_; }
 
   // Takes the source's keys in ascending order, and reads the stored ones. That needs the
   // permission to read the whole scope. Call end_source() after the last key.
@@ -85,10 +85,10 @@ class Update {
   DiffPrinter printer_{context_.out(), style_, Values::shown, decoder_};
   ProgressLine progress_{context_.err()};
   const std::string directory_;
-  Plan plan_{directory_, v3::TxnOrder::keys_first};
+  writes::Plan plan_{directory_, v3::TxnOrder::keys_first};
   Spool deletions_{directory_};  // they join the plan after all other steps
   Spool expected_{directory_};   // each key of the source, after its fingerprint
-  Totals totals_;
+  writes::Totals totals_;
   std::string listed_puts_;
   std::string listed_deletions_;
   Status refusal_;  // the first error of `may_delete`

@@ -20,7 +20,7 @@ namespace quorate::ctl::keys {
 namespace {
 
 using browse::counted;
-using browse::StepResult;
+using writes::StepResult;
 
 constexpr int kAtomicTriesMax = 50;  // while others write the keys
 constexpr int kPassesMax = 5;        // of a move in steps
@@ -46,7 +46,7 @@ Result<bool> fits_server(browse::Store& store, pb::TxnRequest request) {
   request.mutable_compare(0)->set_result(pb::Compare::LESS);
   request.mutable_compare(0)->set_mod_revision(0);
   const auto response = store.txn(request);
-  const auto result = browse::result_of(response);
+  const auto result = writes::result_of(response);
   if (!result) return response.error();
   return *result != StepResult::too_large;
 }
@@ -243,7 +243,7 @@ Status Copying::write() {
 Result<StepResult> Copying::write_at_once() {
   for (const pb::TxnRequest& form : plan_->atomic_forms()) {
     const auto response = run_.store().txn(form);
-    const auto result = browse::result_of(response);
+    const auto result = writes::result_of(response);
     if (result == StepResult::too_large) continue;
     if (result) return *result;
     if (!v3::is_outcome_unknown(response.error())) return nothing_changed(response.error());
@@ -313,7 +313,7 @@ Status Copying::carry_out() {
 Status Copying::on_step(const std::string& key, StepResult result) {
   if (result == StepResult::denied || result == StepResult::too_large) {
     return Error{Code::aborted, fmt::format("stopped at {} ({})", run_.style.key(key),
-                                            browse::reason_text(result))};
+                                            writes::reason_text(result))};
   }
   if (result == StepResult::done) {
     ++done_;

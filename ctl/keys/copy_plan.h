@@ -11,9 +11,9 @@
 #include <string>
 #include <vector>
 
-#include "ctl/browse/plan.h"
 #include "ctl/browse/read/cursor.h"
 #include "ctl/shell/io/progress_line.h"
+#include "ctl/writes/plan.h"
 
 namespace quorate::ctl::keys {
 
@@ -74,7 +74,7 @@ class CopyPlan {
   [[nodiscard]] const pb::TxnRequest& largest_step() const { return largest_; }
   [[nodiscard]] const std::string& largest_key() const { return largest_key_; }
   // Empty in a dry run. A move reports the keys of the source, a copy those of the destination.
-  [[nodiscard]] browse::Plan& steps() { return steps_; }
+  [[nodiscard]] writes::Plan& steps() { return steps_; }
 
  private:
   [[nodiscard]] CopyAction choose(const browse::Entry& source, const browse::Entry* present,
@@ -85,7 +85,7 @@ class CopyPlan {
 
   const CopyOptions& options_;
   browse::View view_;
-  browse::Plan steps_;
+  writes::Plan steps_;
   CopyCounts counts_;
   bool has_objects_ = false;
   v3::Growth growth_;

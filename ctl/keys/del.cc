@@ -158,7 +158,7 @@ class MatchDeletion {
  private:
   Status make_plan();
   Status add_steps(const std::vector<browse::Entry>& entries);
-  Status on_step(const std::string& key, browse::StepResult result);
+  Status on_step(const std::string& key, writes::StepResult result);
   Status on_written(const pb::TxnResponse& response);
   Outcome<> print();
 
@@ -167,7 +167,7 @@ class MatchDeletion {
   Matches matches_;
   PageOutput output_;
   const std::string directory_;
-  browse::Plan plan_{directory_};
+  writes::Plan plan_{directory_};
   browse::Spool previous_{directory_};  // pages of deleted keys, which follow their number
   pb::DeleteRangeResponse response_;    // without those keys
   std::int64_t revision_before_ = 0;
@@ -182,7 +182,7 @@ Outcome<std::int64_t> MatchDeletion::run() {
   }
   const Status written = plan_.carry_out(
       store_,
-      [&](const std::string& key, browse::StepResult result) { return on_step(key, result); },
+      [&](const std::string& key, writes::StepResult result) { return on_step(key, result); },
       [&](const pb::TxnResponse& response) { return on_written(response); });
   matches_.progress().clear();
   // After an error too, the output may be the only copy of the deleted values.
@@ -231,9 +231,9 @@ Status MatchDeletion::make_plan() {
   return {};
 }
 
-Status MatchDeletion::on_step(const std::string& key, browse::StepResult result) {
-  if (result != browse::StepResult::done) {
-    const bool is_denied = result == browse::StepResult::denied;
+Status MatchDeletion::on_step(const std::string& key, writes::StepResult result) {
+  if (result != writes::StepResult::done) {
+    const bool is_denied = result == writes::StepResult::denied;
     return Error{Code::aborted,
                  fmt::format("cannot delete {}: {}", browse::Style{}.key(key),
                              is_denied ? "permission denied" : "it is too long for a transaction")};

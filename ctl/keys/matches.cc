@@ -114,7 +114,7 @@ Result<pb::TxnResponse> Matches::read_waiting(pb::RangeRequest& request, std::si
     if (is_small) page_keys_ = std::min(2 * page_keys_, page_keys_max_);
     return response;
   }
-  if (count == 1 || browse::result_of(response) != browse::StepResult::too_large) return response;
+  if (count == 1 || writes::result_of(response) != writes::StepResult::too_large) return response;
   page_keys_ = count / 2;
   if (is(response.error(), client::kTooManyOperations)) page_keys_max_ = page_keys_;
   return read_waiting(request, page_keys_);

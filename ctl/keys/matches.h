@@ -7,10 +7,10 @@
 #include <optional>
 #include <string>
 
-#include "ctl/browse/plan.h"
 #include "ctl/browse/read/walk.h"
 #include "ctl/keys/read_progress.h"
 #include "ctl/v3/context.h"
+#include "ctl/writes/plan.h"
 
 namespace quorate::ctl::keys {
 

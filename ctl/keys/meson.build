@@ -1,5 +1,5 @@
 # `get`, `put`, `del`, `cp`, `mv`, `snapshot get` and `snapshot ls`.
-# They use the pages and batches of ctl/browse.
+# They use the pages of ctl/browse, and the batches of ctl/writes.
 ctl_keys_lib = static_library(
   'ctl_keys',
   'backup_output.cc',

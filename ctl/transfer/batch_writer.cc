@@ -129,21 +129,21 @@ Status BatchWriter::plan(const browse::Difference& pair) {
   }
   if (wanted == nullptr && totals_.deleted == 0) plan_.add_barrier();
   const v3::Subject subject = totals_.add(pair);
-  return options_.is_dry_run ? Status{} : plan_.add_change(subject, pair, browse::Guard::none);
+  return options_.is_dry_run ? Status{} : plan_.add_change(subject, pair, writes::Guard::none);
 }
 
 Status BatchWriter::carry_out(const EntrySource& entries, std::ostream& err) {
   if (options_.ttls_read_at) plan_.start_ttls_at(*options_.ttls_read_at);
   TransferProgress progress{options_.activity, Unit::keys, err};
-  return plan_.carry_out(store_, [&](const std::string& key, browse::StepResult result) -> Status {
-    if (result == browse::StepResult::done) {
+  return plan_.carry_out(store_, [&](const std::string& key, writes::StepResult result) -> Status {
+    if (result == writes::StepResult::done) {
       progress.show(static_cast<std::uint64_t>(++done_),
                     static_cast<std::uint64_t>(totals_.writes()));
       return {};
     }
     std::string cause = client::kLeaseNotFound.text();
-    if (result == browse::StepResult::denied) cause = client::kPermissionDenied.text();
-    if (result == browse::StepResult::too_large) cause = client::kRequestTooLarge.text();
+    if (result == writes::StepResult::denied) cause = client::kPermissionDenied.text();
+    if (result == writes::StepResult::too_large) cause = client::kRequestTooLarge.text();
     return entry_failure(entries, options_.verb, key, {Code::aborted, cause});
   });
 }

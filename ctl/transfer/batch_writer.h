@@ -1,4 +1,4 @@
-// Writes entries through a plan (ctl/browse/plan.h), and skips the keys that are equal already.
+// Writes entries through a plan (ctl/writes/plan.h), and skips the keys that are equal already.
 #pragma once
 
 #include <cstdint>
@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "ctl/browse/plan.h"
 #include "ctl/transfer/read/entry.h"
+#include "ctl/writes/plan.h"
 
 namespace quorate::ctl::transfer {
 
@@ -49,7 +49,7 @@ class BatchWriter {
   // space for the changes. Shows its progress on `err`. Call it once.
   Status write(const EntrySource& entries, std::ostream& err);
 
-  [[nodiscard]] const browse::Totals& totals() const { return totals_; }
+  [[nodiscard]] const writes::Totals& totals() const { return totals_; }
   [[nodiscard]] std::int64_t unchanged() const { return unchanged_; }
   // The entries that the store is known to have, also after an error.
   [[nodiscard]] std::int64_t stored() const;
@@ -61,8 +61,8 @@ class BatchWriter {
 
   browse::Store& store_;
   const Options options_;
-  browse::Plan plan_;
-  browse::Totals totals_;
+  writes::Plan plan_;
+  writes::Totals totals_;
   std::int64_t unchanged_ = 0;
   std::int64_t done_ = 0;  // steps
 };

@@ -309,7 +309,7 @@ void Importing::add_skipped(json::Object& out) const {
 }
 
 void Importing::report(const BatchWriter& writer) const {
-  const browse::Totals& counts = writer.totals();
+  const writes::Totals& counts = writer.totals();
   if (is_json()) {
     json::Object out;
     out.add("keys", spool_.count()).add("created", counts.created).add("changed", counts.changed);

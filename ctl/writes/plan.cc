@@ -1,4 +1,4 @@
-#include "ctl/browse/plan.h"
+#include "ctl/writes/plan.h"
 
 #include <algorithm>
 #include <chrono>
@@ -10,8 +10,12 @@
 #include "ctl/browse/text/shown.h"
 #include "ctl/v3/client/key_range.h"
 
-namespace quorate::ctl::browse {
+namespace quorate::ctl::writes {
 namespace {
+
+using browse::Entry;
+using browse::kOperationsMax;
+using browse::unchanged;
 
 // Servers allow 1.5 MiB in a request unless they are told otherwise.
 constexpr std::size_t kBatchBytesMax = std::size_t{1} << 20;
@@ -111,7 +115,7 @@ Status Writing::settle(const pb::TxnRequest& steps, int begin, int end,
   }
   if (!result || (!response && may_have_lost_response(first, response.error()))) {
     return Error{response.error().code,
-                 fmt::format("stopped at {}: {}", Style{}.key(key_of_step(steps, begin)),
+                 fmt::format("stopped at {}: {}", browse::Style{}.key(key_of_step(steps, begin)),
                              response.error().message)};
   }
   if (*result == StepResult::done || end - begin == 1) {
@@ -338,4 +342,4 @@ Status Plan::carry_out(Store& store, Report report) {
   return carry_out(store, report, [](const pb::TxnResponse&) { return Status{}; });
 }
 
-}  // namespace quorate::ctl::browse
+}  // namespace quorate::ctl::writes

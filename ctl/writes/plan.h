@@ -15,7 +15,12 @@
 #include "ctl/v3/client/kube_objects.h"
 #include "ctl/v3/client/write_leases.h"
 
-namespace quorate::ctl::browse {
+namespace quorate::ctl::writes {
+
+namespace pb = etcdserverpb;
+using browse::Difference;
+using browse::Store;
+using v3::Subject;
 
 enum class StepResult : std::uint8_t {
   done,
@@ -30,8 +35,6 @@ enum class StepResult : std::uint8_t {
 // What became of a transaction. Nothing for any other error, after which its writes may have been
 // made.
 [[nodiscard]] std::optional<StepResult> result_of(const Result<pb::TxnResponse>& response);
-
-using v3::Subject;
 
 // What a plan will write.
 struct Totals {
@@ -101,7 +104,8 @@ class Plan {
   bool has_barrier_ = false;  // within `batch_`
   int batch_operations_ = 0;
   std::size_t batch_bytes_ = 0;
-  Spool batches_;  // those before it; a batch nests its transactions, and they nest their steps
+  // The batches before `batch_`. A batch nests its transactions, and they nest their steps.
+  browse::Spool batches_;
 };
 
-}  // namespace quorate::ctl::browse
+}  // namespace quorate::ctl::writes

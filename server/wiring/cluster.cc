@@ -7,7 +7,6 @@
 
 #include "common/rng.h"
 #include "common/sys/heap.h"
-#include "common/text/hex.h"
 #include "server/bootstrap/repair/repair.h"
 #include "server/datadir/agreement.h"
 #include "server/datadir/corruption_error.h"
@@ -137,23 +136,6 @@ void Cluster::run_tasks() {
   disk_monitor_.tick();
   if (storage_.backend().has_failed_read()) step_down_.backend_is_unreadable();
   index_saver_.tick();
-  warn_of_old_releases();
-}
-
-// Asks a member whenever it becomes reachable. Since 0.9, a position has the quota; etcd has no
-// position at all. An exit would let one forgotten replica stop every voter at its next restart.
-void Cluster::warn_of_old_releases() {
-  for (const auto& each : transport().peers()) {
-    const auto since = each.active_since;
-    if (!since || std::exchange(release_asked_[each.id], *since) == *since) continue;
-    transport().probe(each.id, [this, id = each.id](const auto& position) {
-      const auto* const member = replica_.state().members().find(id);
-      if (member == nullptr || !position || !*position || (*position)->quota_bytes != 0) return;
-      const std::string name = member->name.empty() ? to_hex(id) : member->name;
-      runtime_.log.warn("member " + name + " runs a release before 0.9; upgrade it",
-                        {{"remote-peer-id", to_hex(id)}});
-    });
-  }
 }
 
 void Cluster::end_turn() {

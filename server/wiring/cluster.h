@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -76,7 +75,6 @@ class Cluster {
 
  private:
   void restore_state();
-  void warn_of_old_releases();
   [[nodiscard]] std::uint64_t heartbeats_at_rest() const;
   void removed();
   void request_stop();
@@ -98,7 +96,6 @@ class Cluster {
   LeaderStepDown step_down_;
   ClusterVersionMonitor version_monitor_;
   DiskMonitor disk_monitor_;
-  std::map<MemberId, EventLoop::Instant> release_asked_;  // by the beginning of the connection
   ClusterWatch watch_;
   bool has_stopped_ = false;
   bool is_removed_ = false;

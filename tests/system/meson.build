@@ -99,7 +99,7 @@ process_tests = {
   'backup/nightly' : {'args' : with_ctl, 'timeout' : 180},
   'backup/restore_disk' : {'args' : with_ctl},
   'backup/restore_point' : {'args' : with_ctl, 'timeout' : 180},
-  # scripts/release-check runs it with a sanitized quoratectl.
+  # Before a release, it also runs with a sanitized quoratectl.
   'backup/restoring' : {'args' : ['--ctl', quoratectl], 'timeout' : 180, 'suite' : 'quick'},
   'backup/runbooks' : {'args' : with_ctl, 'timeout' : 180},
   'backup/snapshot_files' : {'args' : with_ctl, 'timeout' : 180},
@@ -123,7 +123,6 @@ process_tests = {
   'cluster/metrics' : {'name' : 'metrics_process'},
   'cluster/metrics_gzip' : {'args' : with_ctl},
   'cluster/mixed_cluster' : {'timeout' : 180},
-  'cluster/old_peer' : {},
   'cluster/one_down' : {'timeout' : 300},
   'cluster/racing_changes' : {'timeout' : 300},
   'cluster/recovery' : {'args' : with_ctl, 'timeout' : 180},

@@ -48,7 +48,8 @@ Cluster::Cluster(Runtime& runtime, Storage& storage, const bootstrap::Start& sta
                                          runtime.log)},
       index_saver_{runtime, replica_},
       size_reader_{runtime.loop, data_layout(runtime.config.member).backend.string()},
-      eraser_{storage.backend(), *storage.data().wal, *backups_},
+      eraser_{storage.backend(), *storage.data().wal, *backups_, runtime.loop,
+              data_layout(runtime.config.member).member},
       replica_(
           member_config(runtime.config, storage.data().identity),
           replica::Ports{wal_, backups_->backend(), peers_.port(), loop_tasks_, *runtime.tokens,
@@ -185,6 +186,7 @@ void Cluster::close() {
   disk_monitor_.stop();
   index_saver_.close();
   size_reader_.close();
+  eraser_.close();
 }
 
 void Cluster::dump_to_log() {

@@ -1,7 +1,7 @@
 // A requested defragmentation: first the backend, and then the WAL, whose old entries hold deleted
 // values too.
 //
-//   repack --> wait --> seal --> wait --> erase
+//   repack --> mark --> wait --> seal --> wait --> erase --> unmark
 //
 // Each wait lasts until nobody needs the entries so far on the disk. The first one is necessary
 // because the replica may release a sealed segment by itself, without a look at the archives. The
@@ -10,7 +10,8 @@
 // The Raft log in memory stays as it is, so a follower that returns can still catch up from there.
 //
 // The caller gets its response at the end, if the member is idle and nothing holds it up. Otherwise
-// the work goes on after the response.
+// the work goes on after the response. A step that fails is tried again, and a process that finds
+// the marker begins anew. It repacks again too, because a repack may outlast its response.
 #pragma once
 
 #include <cstdint>
@@ -37,10 +38,13 @@ class Defragmenter {
   // See MaintenancePort::defragment() for `has_time`.
   void request(HasTime has_time, Callback<void(Status)> done);
   void end_turn();
+  // Why the last erasure has failed. Empty once an erasure has succeeded.
+  [[nodiscard]] const std::string& failure() const { return failure_; }
   // Drops the callers without a response. Requires: no turn follows.
   void close() { callers_.clear(); }
 
  private:
+  using Marker = ErasurePort::Marker;
   struct Caller {
     HasTime has_time;
     Callback<void(Status)> done;
@@ -49,14 +53,20 @@ class Defragmenter {
   struct Wait {
     Index index;
     void (Defragmenter::*then)();
+    Clock::Steady earliest{};
   };
 
   void repack(HasTime has_time, Callback<void(Status)> done);
+  void mark();
+  void resume();
+  [[nodiscard]] bool can_callers_wait(Index index) const;
   // Why the entries up to `index` must stay on the disk. Null if they may go.
   [[nodiscard]] const char* find_obstacle(Index index) const;
   void seal();
   void erase();
-  void finish(const Status& erased);
+  void unmark();
+  void note_failure(const Error& error);
+  void retry(Wait step, const Error& error);
   void respond();
 
   Core core_;
@@ -65,7 +75,10 @@ class Defragmenter {
   SnapshotInstaller& installer_;
   Index last_at_request_;
   std::uint64_t request_ = 0;  // a new request begins anew, and ignores the WAL's earlier results
+  Index sealed_;
   std::optional<Wait> wait_;
+  std::string failure_;
+  bool has_looked_for_marker_ = false;
   std::vector<Caller> callers_;  // the backend has finished for them
 };
 

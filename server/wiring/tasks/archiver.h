@@ -33,6 +33,7 @@ class Archiver {
   // begin() and a new snapshot. The archiver also closes itself if the writer notices that.
   void close(const Error& error);
   [[nodiscard]] bool is_open() const { return writer_ != nullptr; }
+  [[nodiscard]] bool is_writable() const { return is_open() && !is_failing_; }
   [[nodiscard]] bool is_busy() const { return is_busy_; }
   // The newest part without a gap, as of the last sync.
   [[nodiscard]] const std::optional<backup::ArchiveRun>& run() const { return run_; }

@@ -48,6 +48,9 @@ class Backups {
     return (!archiver_ || archiver_->has_synced(index)) &&
            (!uploader_ || uploader_->has_spooled(index));
   }
+  [[nodiscard]] bool can_archive() const {
+    return (!archiver_ || archiver_->is_writable()) && (!uploader_ || uploader_->can_spool());
+  }
 
   struct Report {
     backup::Point newest{};  // all zero: there is no snapshot

@@ -46,6 +46,7 @@ class Uploader {
   [[nodiscard]] bool has_spooled(Index index) const {
     return !archiver_ || archiver_->has_synced(index);
   }
+  [[nodiscard]] bool can_spool() const { return !archiver_ || archiver_->is_writable(); }
 
   // These two are as of now, not of the last tick.
   struct Report {

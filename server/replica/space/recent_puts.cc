@@ -6,7 +6,8 @@ namespace quorate::replica {
 
 void RecentPuts::note(Revision newest, Bytes added, std::int64_t disk_limit_bytes) {
   constexpr std::size_t kNotesMax = 2048;  // thin() leaves less than 1,500
-  if (notes_.empty()) notes_.push_back({newest, {}, disk_limit_bytes});
+  // The puts before the first note do not count. They come from the WAL, and precede `newest`.
+  if (notes_.empty()) return notes_.push_back({newest, {}, disk_limit_bytes});
   Note& last = notes_.back();
   if (added.in_file == 0) {
     last.revision = newest;

@@ -229,7 +229,11 @@ void Quota::refuse(Request refused, CommandDone done) {
     warn_as_learner();
     return done(command, etcd_error::kNoSpace());
   }
-  if (has_own_alarm()) return done(command, etcd_error::kNoSpace());
+  // During another member's alarm, no write waits for its compaction. So this one may lack space
+  // only because of history, and a second alarm could outlast the first.
+  if (has_own_alarm() || (has_alarm() && compacts_by_size())) {
+    return done(command, etcd_error::kNoSpace());
+  }
   refused_.push_back({std::move(command), std::move(done)});
   if (refused_.size() > 1) return;  // the alarm is on its way
   etcdserverpb::AlarmRequest request;

@@ -63,6 +63,8 @@ bool SizeCompactor::is_due(const StoreUse& use) const {
   const bool has_rested = core_.clock.now() >= rests_until_;
   if (must_retry_) return has_rested;
   if (use.quota.wanted_bytes > 0 || use.has_moved_since(measured_)) return true;
+  // Deletes may end the alarm, and all writers wait for that. A slow measurement's rest is long.
+  if (quota_.has_own_alarm() && measured_revision_ != core_.state.store().revision()) return true;
   // A delete makes history out of live data, and hardly changes the use.
   const bool has_changed = measured_revision_ != core_.state.store().revision() ||
                            measured_.quota.used_bytes != use.quota.used_bytes ||

@@ -32,7 +32,7 @@ computing_tests = [
   'explorer_learner', 'sim_1', 'sim_2', 'sim_3', 'sim_4', 'explorer',
   'sim_raft', 'sim_join', 'hostile_fuzz', 'peer_fuzz', 'etcd_files_fuzz', 'wal_fuzz',
   'sim_sqlite', 'boltfile', 'config', 'datadir', 'sim_founding', 'etcd_directory', 'wal', 'mvcc',
-  'sim_mistakes', 'sim_uploads', 'sim_overload',
+  'sim_mistakes', 'sim_space', 'sim_uploads', 'sim_overload',
 ]
 # The longest first, so that no long test runs alone at the end.
 long_tests = [

@@ -51,6 +51,9 @@ ClusterSimulation::ClusterSimulation(const RunOptions& options)
   watchers_.push_back(std::make_unique<WatchClient>(model_, ""));
   watchers_.push_back(std::make_unique<WatchClient>(model_, "k1"));
   watchers_.push_back(std::make_unique<WatchClient>(model_, "held"));
+  if (options.lacks_space) {
+    space_.emplace(world(), model_, clients_, [this](const char* what) { count(what); });
+  }
 }
 
 void ClusterSimulation::choose(Rng& rng) {
@@ -78,7 +81,7 @@ void ClusterSimulation::choose(Rng& rng) {
   add_fault(3, [this] { move_leader(random_member()); });
   add_fault(6, [this] { change_members(); });
   add_fault(2, [this] { set_clock(); });
-  add_fault(1, [this] { fill_disk(); });
+  add_fault(space_ ? 12 : 1, [this] { fill_disk(); });
 }
 
 std::unique_ptr<Member> ClusterSimulation::make_member(
@@ -92,13 +95,17 @@ std::unique_ptr<Member> ClusterSimulation::make_member(
   options.config.name = raft::to_text(id);
   machines_.insert(id);
   machines_.insert(initial_members.begin(), initial_members.end());
-  return std::make_unique<ReplicaMember>(world(), host(), raft(), *this, std::move(options));
+  if (space_) space_->configure(options, promotions_);
+  auto member = std::make_unique<ReplicaMember>(world(), host(), raft(), *this, std::move(options));
+  if (space_) space_->attach(*member);
+  return member;
 }
 
 // ---- Observing the members
 
 void ClusterSimulation::ticks(ReplicaMember& member) {
   promotions_->ticks(member);
+  if (space_) space_->checker(member.id()).ticks();
   if (is_healing() || !promotions_->awaits_promotion(member)) return;
   if (++learner_ticks_[member.id()] != kSecondRoundTick) return;
   after(Time{0}, [this, &member] { hinder_promotion(member); });
@@ -107,19 +114,21 @@ void ClusterSimulation::ticks(ReplicaMember& member) {
 void ClusterSimulation::writes(const raft::Persist& persist) {
   if (persist.snapshot) count("snapshots received");
   for (const raft::Entry& entry : persist.entries) {
-    if (entries_.emplace(entry_key(entry.index, entry.term), entry).second) check_expiry(entry);
+    if (!entries_.emplace(entry_key(entry.index, entry.term), entry).second) continue;
+    const auto request = request_in(entry);
+    if (!request) continue;
+    check_expiry(*request, entry.term);
+    if (space_) space_->logged(*request);
   }
 }
 
 // The holder may have renewed the lease with the next leader, so a lost revoke must stay lost.
-void ClusterSimulation::check_expiry(const raft::Entry& entry) {
-  const auto request = request_in(entry);
-  if (!request) return;
+void ClusterSimulation::check_expiry(const etcdserverpb::InternalRaftRequest& request, Term term) {
   const bool expires =
-      request->has_lease_revoke() && !leases_.is_given_back(request->lease_revoke().id());
-  if (!expires && !request->has_lease_checkpoint()) return;
-  const Term first = expiries_.emplace(RequestId{request->header().id()}, entry.term).first->second;
-  claim(first == entry.term, "a leader's verdict on a lease ends with its term");
+      request.has_lease_revoke() && !leases_.is_given_back(request.lease_revoke().id());
+  if (!expires && !request.has_lease_checkpoint()) return;
+  const Term first = expiries_.emplace(RequestId{request.header().id()}, term).first->second;
+  claim(first == term, "a leader's verdict on a lease ends with its term");
 }
 
 void ClusterSimulation::stepped(const ReplicaMember& member) {
@@ -129,6 +138,7 @@ void ClusterSimulation::stepped(const ReplicaMember& member) {
   }
   check_backend(member);
   promotions_->stepped(member);
+  if (space_) space_->checker(member.id()).stepped();
 }
 
 void ClusterSimulation::learn(const raft::Entry& entry) {
@@ -194,6 +204,7 @@ void ClusterSimulation::ask(Member& at) {
   const bool is_installing = member.replica().is_installing_snapshot();
   if (world().rng.chance(1, is_installing ? 3 : 200)) return back_up(member);
   if (!member.is_serving()) return;
+  if (space_ && world().rng.chance(4, 5)) return space_->ask(member);
   const auto drawn = world().rng.below(20);
   if (drawn < 3) return leases_.ask(member);
   if (drawn < 5) return disturb_watcher(member);
@@ -227,7 +238,11 @@ void ClusterSimulation::disturb_watcher(ReplicaMember& member) {
 void ClusterSimulation::demand(Member& leader) {
   ReplicaMember& member = replica_member(leader);
   if (!member.is_serving()) return;
-  member.replica().quota().set_disk({.put_bytes = kPlenty});
+  if (space_) {
+    space_->demand(member);
+  } else {
+    member.replica().quota().set_disk({.put_bytes = kPlenty});
+  }
   has_promoted_all_ = promotions_->has_promoted_all(member);
   // A member on a full disk holds proposals for seconds, and each event would add one.
   if (!clients_.is_served() && world().scheduler.now() >= next_demand_) {
@@ -242,6 +257,7 @@ void ClusterSimulation::demand(Member& leader) {
 
 bool ClusterSimulation::is_served() const {
   return has_promoted_all_ && clients_.is_served() && model_.leases().empty() &&
+         (!space_ || space_->is_served()) &&
          std::ranges::all_of(watchers_, [](const auto& each) { return each->is_up_to_date(); });
 }
 
@@ -290,6 +306,7 @@ void ClusterSimulation::set_clock() {
 void ClusterSimulation::fill_disk() {
   Member* member = any_up();
   if (member == nullptr) return;
+  if (space_) return space_->change_other_files(replica_member(*member));
   const std::uint64_t space = world().rng.chance(1, 2) ? world().rng.below(10'000) : kPlenty;
   ReplicaMember& full = replica_member(*member);
   full.turn([&] {

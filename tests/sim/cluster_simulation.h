@@ -17,6 +17,7 @@
 #include "tests/sim/model.h"
 #include "tests/sim/replica_member.h"
 #include "tests/sim/simulation.h"
+#include "tests/sim/space/space_scenario.h"
 
 namespace quorate::sim {
 
@@ -40,7 +41,7 @@ class ClusterSimulation final : public Simulation, public Observer {
   void writes(const raft::Persist& persist) override;
   void stepped(const ReplicaMember& member) override;
 
-  void check_expiry(const raft::Entry& entry);
+  void check_expiry(const etcdserverpb::InternalRaftRequest& request, Term term);
   void learn(const raft::Entry& entry);
   void learn_request(const etcdserverpb::InternalRaftRequest& request);
   void learn_change(const raft::Entry& entry);
@@ -62,6 +63,7 @@ class ClusterSimulation final : public Simulation, public Observer {
   Clients clients_;
   LeaseClients leases_;
   Operators operators_;
+  std::optional<SpaceScenario> space_;
   std::vector<std::unique_ptr<WatchClient>> watchers_;
   // Shared with the members, whose log it is.
   std::shared_ptr<PromotionChecker> promotions_ = std::make_shared<PromotionChecker>(

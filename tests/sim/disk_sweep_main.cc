@@ -6,7 +6,7 @@
 //
 // The rule is the real one. The store is only numbers, and the model around it measures the disk
 // as the server does: once in each step. The seed chooses how long the compactions take.
-// size_main.cc has the real index, with a small store.
+// `sim_test --space` has whole members, with small stores.
 #include <algorithm>
 #include <deque>
 #include <optional>

@@ -1,7 +1,7 @@
 #!/usr/bin/python3 -B
 """Plants a fault in the server's core, and expects the simulation to find it; then the next one.
 The faults whose names begin with "explorer:" are for the explorer, which must also replay each.
-Those that begin with "scheduler:" are for sim_size.
+Those that begin with "scheduler:" are for sim_size, and those with "space:" for sim_test --space.
 
     faults.py [--only WORD] [--seeds N]
     faults.py --verify
@@ -275,6 +275,32 @@ FAULTS += [
           "goal_ || is_repack_due_ || request_;", "goal_.has_value();"),
 ]
 
+SPACE = "server/replica/space/"
+FAULTS += [
+    Fault("space: a compaction drops a recent delete", SPACE + "size_compaction.cc",
+          "cut > cut_max", "false"),
+    Fault("space: a start counts the puts in its WAL as later ones", SPACE + "recent_puts.cc",
+          "return notes_.push_back({newest, {}, ", "notes_.push_back({newest, {}, "),
+    Fault("space: another program's file causes a compaction", SPACE + "recent_puts.cc",
+          "std::max(use.limit_bytes, note->disk_limit_bytes)", "use.limit_bytes"),
+    Fault("space: history keeps NOSPACE", SPACE + "space_alarm.cc",
+          "quota_.lasting_bytes()", "quota_.use().quota.used_bytes"),
+    Fault("space: tombstones turn the default off", SPACE + "quota.cc",
+          "count * static_cast<std::int64_t>(each)", "0"),
+    Fault("space: one member's alarm makes another raise its own", SPACE + "quota.cc",
+          "(has_alarm() && compacts_by_size())", "false"),
+    Fault("space: a write is refused although a compaction would make space", SPACE + "quota.cc",
+          "write.cost >= decision_.capacity_bytes", "true"),
+    Fault("space: a history that fits is compacted", SPACE + "size_compaction.cc",
+          "limit == Limit::quota ? kFullShare : 0.5", "0.5"),
+    Fault("space: the history exceeds the memory", SPACE + "size_compaction.cc",
+          "history.in_memory.bytes() >= use.limit_bytes / kHistoryShare", "false"),
+    Fault("space: a restart forgets an erasure", SPACE + "defragmenter.cc",
+          "Marker::present", "Marker::absent"),
+    Fault("space: the WAL is erased before the backend is durable", SPACE + "defragmenter.cc",
+          "flusher_.durable() < index", "false"),
+]
+
 
 def also_explored(name, bounds):
     return replace(next(fault for fault in FAULTS if fault.name == name), bounds=bounds)
@@ -393,7 +419,12 @@ def simulate(fault, seeds):
     if fault.file == SCHEDULER:
         return failure_in(run(build("tests/sim/size_sim_test"), "--seeds", str(seeds)))
     simulation = build("tests/sim/sim_test")
-    for kind in (["--join"],) if "/join/" in fault.file else ([], ["--raft"]):
+    kinds = ([], ["--raft"])
+    if "/join/" in fault.file:
+        kinds = (["--join"],)
+    elif fault.file.startswith(SPACE):
+        kinds = (["--space"],)
+    for kind in kinds:
         if failure := failure_in(run(simulation, *kind, "--seeds", str(seeds), "--to-failure")):
             return failure
     return None

@@ -27,6 +27,10 @@ sim_lib = static_library(
   'replica_member.cc',
   'scheduler.cc',
   'simulation.cc',
+  'space/space_checker.cc',
+  'space/space_clients.cc',
+  'space/space_ports.cc',
+  'space/space_scenario.cc',
   'storage/sqlite_storage.cc',
   'storage/backend.cc',
   'trace.cc',
@@ -66,6 +70,12 @@ test(
   'sim_join', sim_test, args : ['--join', sim_seeds], timeout : 120,
   suite : 'quick',
   kwargs : schedule.get('sim_join', {}),
+)
+test(
+  'sim_space', sim_test, args : ['--space', sim_is_slow ? sim_seeds : ['--seeds', '60']],
+  timeout : 120,
+  suite : 'quick',
+  kwargs : schedule.get('sim_space', {}),
 )
 test(
   'sim_raft', sim_test, args : ['--raft', sim_seeds], timeout : 120,
@@ -149,12 +159,11 @@ test(
   kwargs : schedule.get('sim_uploads', {}),
 )
 
-# Compaction by size, under bursts, deletes and changes of the leader. The scheduler of compaction,
-# vacuum and repack, beside readers and a disk that fills.
+# The scheduler of compaction, vacuum and repack, beside readers and a disk that fills.
 test(
   'sim_size',
   executable(
-    'size_sim_test', 'size_main.cc', 'size_maintenance.cc',
+    'size_sim_test', 'size_maintenance.cc',
     cpp_args : warm_args,
     dependencies : [backend_dep, replica_dep],
   ),

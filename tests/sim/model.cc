@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/ensure.h"
+#include "common/page_fill.h"
 #include "tests/sim/failure.h"
 
 namespace quorate::sim {
@@ -15,6 +16,17 @@ constexpr const char* kNoLease = "etcdserver: requested lease not found";
 bool is_in(const std::string& key, const std::string& begin, const std::string& end) {
   if (end.empty()) return key == begin;
   return key >= begin && (end == std::string(1, '\0') || key < end);
+}
+
+bool adds_data(const etcdserverpb::InternalRaftRequest& request) {
+  const auto is_put = [](const etcdserverpb::RequestOp& op) { return op.has_request_put(); };
+  return request.has_put() || request.has_lease_grant() ||
+         std::ranges::any_of(request.txn().success(), is_put) ||
+         std::ranges::any_of(request.txn().failure(), is_put);
+}
+
+std::int64_t bytes_of(const Model::Row& row) {
+  return static_cast<std::int64_t>(row.key.size() + row.value.size() + PageFill::kColumnBytes);
 }
 
 }  // namespace
@@ -40,6 +52,7 @@ void Model::apply(const raft::Entry& entry) {
   if (changes_ > 0) {
     ++revision_;
     made_by_.push_back(entry.index);
+    totals_at_.push_back(totals_);
   }
   outcome.index = entry.index;
   outcome.revision = revision_;
@@ -50,7 +63,11 @@ void Model::apply(const raft::Entry& entry) {
 
 Model::Outcome Model::run(const etcdserverpb::InternalRaftRequest& request) {
   Outcome outcome;
-  if (request.has_put()) {
+  if (!full_members_.empty() && adds_data(request)) {
+    outcome.error = "etcdserver: mvcc: database space exceeded";
+  } else if (request.has_alarm()) {
+    set_alarm(request.alarm());
+  } else if (request.has_put()) {
     put(request.put(), outcome);
   } else if (request.has_delete_range()) {
     remove(request.delete_range(), outcome);
@@ -66,6 +83,13 @@ Model::Outcome Model::run(const etcdserverpb::InternalRaftRequest& request) {
   return outcome;
 }
 
+void Model::set_alarm(const etcdserverpb::AlarmRequest& request) {
+  if (request.alarm() != etcdserverpb::NOSPACE) return;
+  const MemberId member{request.memberid()};
+  if (request.action() == etcdserverpb::AlarmRequest::ACTIVATE) full_members_.insert(member);
+  if (request.action() == etcdserverpb::AlarmRequest::DEACTIVATE) full_members_.erase(member);
+}
+
 // ---- Keys
 
 const Model::Row* Model::newest(const std::string& key) const {
@@ -78,6 +102,15 @@ const Model::Row* Model::newest(const std::string& key) const {
 void Model::add(Row row) {
   row.main = revision_ + 1;
   row.sub = changes_++;
+  if (const Row* before = newest(row.key)) totals_.live_bytes -= bytes_of(*before);
+  if (row.version > 0) {
+    totals_.live_bytes += bytes_of(row);
+    totals_.put_bytes += bytes_of(row);
+    live_keys_.insert(row.key);
+  } else {
+    totals_.last_delete = row.main;
+    live_keys_.erase(row.key);
+  }
   keys_[row.key].push_back(rows_.size());
   rows_.push_back(std::move(row));
 }
@@ -95,10 +128,7 @@ void Model::put(const etcdserverpb::PutRequest& request, Outcome& outcome) {
 }
 
 void Model::remove(const etcdserverpb::DeleteRangeRequest& request, Outcome& outcome) {
-  std::vector<std::string> gone;
-  for (const auto& [key, rows] : keys_) {
-    if (is_in(key, request.key(), request.range_end()) && newest(key)) gone.push_back(key);
-  }
+  std::vector<std::string> gone = live_keys(request.key(), request.range_end(), keys_.size());
   for (std::string& key : gone) add({.key = std::move(key)});
   outcome.deleted = static_cast<std::int64_t>(gone.size());
 }
@@ -183,6 +213,28 @@ std::vector<const Model::Row*> Model::state_at(std::int64_t revision) const {
     if (row.version > 0) state.push_back(&row);
   }
   return state;
+}
+
+std::vector<std::string> Model::live_keys(const std::string& begin, const std::string& end,
+                                          std::size_t count_max) const {
+  std::vector<std::string> found;
+  for (auto each = live_keys_.lower_bound(begin);
+       each != live_keys_.end() && is_in(*each, begin, end) && found.size() < count_max; ++each) {
+    found.push_back(*each);
+  }
+  return found;
+}
+
+std::int64_t Model::live_bytes(std::int64_t revision) const {
+  return totals_at_.at(static_cast<std::size_t>(revision)).live_bytes;
+}
+
+std::int64_t Model::put_bytes(std::int64_t revision) const {
+  return totals_at_.at(static_cast<std::size_t>(revision)).put_bytes;
+}
+
+std::int64_t Model::last_delete(std::int64_t revision) const {
+  return totals_at_.at(static_cast<std::size_t>(revision)).last_delete;
 }
 
 Index Model::index_of(std::int64_t revision) const {

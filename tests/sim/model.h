@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -54,8 +55,25 @@ class Model {
   // The first entry after which the store had this revision.
   [[nodiscard]] Index index_of(std::int64_t revision) const;
   [[nodiscard]] const std::map<std::int64_t, std::int64_t>& leases() const { return leases_; }
+  // The first keys that exist in this range.
+  [[nodiscard]] std::vector<std::string> live_keys(const std::string& begin, const std::string& end,
+                                                   std::size_t count_max) const;
+
+  // ---- Space. A row counts as its key, its value and its columns.
+  [[nodiscard]] std::int64_t live_bytes(std::int64_t revision) const;
+  [[nodiscard]] std::int64_t put_bytes(std::int64_t revision) const;  // of all puts up to it
+  // The newest revision up to this one that has deleted a key. 0: there is none.
+  [[nodiscard]] std::int64_t last_delete(std::int64_t revision) const;
+  // The members that have raised NOSPACE.
+  [[nodiscard]] const std::set<MemberId>& full_members() const { return full_members_; }
 
  private:
+  struct Totals {
+    std::int64_t live_bytes = 0;
+    std::int64_t put_bytes = 0;
+    std::int64_t last_delete = 0;
+  };
+
   Outcome run(const etcdserverpb::InternalRaftRequest& request);
   void put(const etcdserverpb::PutRequest& request, Outcome& outcome);
   void remove(const etcdserverpb::DeleteRangeRequest& request, Outcome& outcome);
@@ -63,6 +81,7 @@ class Model {
   void compact(std::int64_t at, Outcome& outcome);
   void grant(const etcdserverpb::LeaseGrantRequest& request, Outcome& outcome);
   void revoke(std::int64_t lease, Outcome& outcome);
+  void set_alarm(const etcdserverpb::AlarmRequest& request);
   [[nodiscard]] bool holds(const etcdserverpb::Compare& compare) const;
   void add(Row row);  // to the revision that is being made
   [[nodiscard]] const Row* newest(const std::string& key) const;  // null: it does not exist
@@ -76,6 +95,10 @@ class Model {
   std::map<std::int64_t, std::int64_t> leases_;           // id -> TTL
   std::vector<Index> made_by_;                            // [n]: the entry that made revision n
   std::unordered_map<RequestId, Outcome> outcomes_;
+  std::set<std::string> live_keys_;
+  Totals totals_;
+  std::vector<Totals> totals_at_ = std::vector<Totals>(2);  // by revision
+  std::set<MemberId> full_members_;
 };
 
 }  // namespace quorate::sim

@@ -48,6 +48,12 @@ ReplicaMember::ReplicaMember(World& world, Host& host, RaftChecker& checker, Obs
           options_.uses_sqlite ? make_sqlite_storage() : make_memory_storage(), rng_.fork(),
           [this](Time delay, std::function<void()> work) { later(delay, std::move(work)); },
           [this](const replica::BackendWritten& written) { replica().backend_advanced(written); }} {
+  if (options_.volume) {
+    backend_.report_sizes();
+    space_.emplace(
+        *options_.volume, backend_, log_, rng_.fork(),
+        [this](Time delay, std::function<void()> work) { later(delay, std::move(work)); });
+  }
   if (!options_.initial_members.empty()) {
     observer_.writes(replica::testing::founding_log(options_.initial_members));
   }
@@ -62,16 +68,21 @@ void ReplicaMember::start() {
   // Plenty, too little to keep entries for followers, or only the reserve.
   life_->free_bytes = rng_.chance(3, 4) ? 1U << 30 : rng_.below(2) << 28;
   options_.config.slice_effort = rng_.chance(1, 2) ? 1 + rng_.below(100) : 40'000;
-  // The simulated backend reports no size, so every backend is large, or none.
+  // A simulated backend is small, or reports no size. So every backend is large, or none.
   if (rng_.chance(1, 2)) options_.config.large_backend_bytes = rng_.chance(1, 2) ? 0 : 1;
-  const replica::Ports ports{*this,    backend_, *this, *this, tokens_, auth::StoreWorld::hash_of,
-                             &backend_};
+  replica::Ports ports{*this,    backend_, *this, *this, tokens_, auth::StoreWorld::hash_of,
+                       &backend_};
+  if (space_) {
+    ports.sizes = &*space_;
+    ports.erasure = &*space_;
+  }
   life_->replica = std::make_unique<replica::Replica>(options_.config, ports, restored(),
                                                       rng_.fork(), clock_, options_.log);
   world_.trace.note(id(), "starts applied=" + std::to_string(store().applied.value()) +
                               " last=" + std::to_string(node()->last_index().value()));
   checker_.started(*this);
-  ENSURE(replica().restore_state(backend_.storage().state()));
+  if (space_) space_->begin_process(replica());
+  ENSURE(replica().restore_state(backend_.state()));
   turn([this] { replica().start([this] { life_->is_ready = true; }); });
 }
 
@@ -100,6 +111,7 @@ void ReplicaMember::crash() {
 void ReplicaMember::end_process() {
   if (!life_) return;
   life_->calls.clear();
+  if (space_) space_->end_process();
   backend_.end_process();
   life_->tasks.clear();
   life_->log_writes.clear();
@@ -122,6 +134,7 @@ void ReplicaMember::flush() {
   life_->is_flush_due = false;
   const Term ready = WaitChecker::ready_term(replica());
   replica().flush();
+  if (space_) space_->end_turn();
   // A batch may wait for the end of a write.
   if (life_->log_writes.empty()) life_->waits.check(ready);
   show();
@@ -141,6 +154,7 @@ void ReplicaMember::show() const {
 void ReplicaMember::tick() {
   observer_.ticks(*this);
   turn([this] { replica().tick(); });
+  if (space_) space_->tick();
 }
 
 void ReplicaMember::transfer_to(MemberId heir) {
@@ -210,6 +224,11 @@ void ReplicaMember::fetch(const raft::Fetch& wanted, Fetched done) {
 void ReplicaMember::release(Index index) {
   index = std::min(index, life_->kept_after.value_or(index));
   log_.discard([index](raft::testing::DurableLog& image) { image.release(index); });
+}
+
+void ReplicaMember::keep_after(std::optional<Index> index) {
+  life_->kept_after = index;
+  if (space_) space_->keep_after(index);
 }
 
 void ReplicaMember::later(Callback<void()> work) {

@@ -11,6 +11,7 @@
 #include "tests/sim/machine_clock.h"
 #include "tests/sim/member.h"
 #include "tests/sim/raft/raft_checker.h"
+#include "tests/sim/space/space_ports.h"
 #include "tests/sim/storage/backend.h"
 #include "tests/sim/world.h"
 #include "tests/unit/auth/store_world.h"
@@ -48,6 +49,7 @@ class ReplicaMember final : public Member,
     bool may_be_rolled_back = false;  // some of its processes know nothing of pinned proposals
     Log log{};
     Term joining_term{};
+    std::optional<Volume> volume{};  // nothing: the member measures no sizes, and erases nothing
   };
 
   ReplicaMember(World& world, Host& host, RaftChecker& checker, Observer& observer,
@@ -85,6 +87,7 @@ class ReplicaMember final : public Member,
   [[nodiscard]] SnapshotPtr make_snapshot();  // as a backup does
   [[nodiscard]] WaitChecker& waits() { return life_->waits; }
   [[nodiscard]] MachineClock& clock() { return clock_; }
+  [[nodiscard]] SpacePorts& space() { return space_.value(); }  // also while the member is down
 
  private:
   struct Life {                               // the state that ends with the process
@@ -105,7 +108,7 @@ class ReplicaMember final : public Member,
   void release(Index index) override;
   [[nodiscard]] std::uint64_t free_bytes() const override { return life_->free_bytes; }
   [[nodiscard]] bool has_space_to_keep() const override { return life_->free_bytes >= 1U << 30; }
-  void keep_after(std::optional<Index> index) override { life_->kept_after = index; }
+  void keep_after(std::optional<Index> index) override;
   void fetch(const raft::Fetch& wanted, Fetched done) override;
   void send(std::vector<raft::Message> messages) override;
   void renew_lease(MemberId leader, LeaseId id, replica::LeaseRenewed done) override;
@@ -142,6 +145,7 @@ class ReplicaMember final : public Member,
   auth::SimpleTokens tokens_{clock_, secrets_, std::chrono::seconds{300}};
   Disk<raft::testing::DurableLog> log_;
   Backend backend_;
+  std::optional<SpacePorts> space_;
   std::unique_ptr<Life> life_;
   std::uint64_t lives_ = 0;
 };

@@ -1,11 +1,12 @@
 // Runs simulated clusters. The same seed always gives the same run.
 //
-//   sim_test [--raft | --sqlite | --join] [--seed N] [--seeds N] [--members N] [--steps N]
-//            [--skip N] [--trace] [--to-failure]
+//   sim_test [--raft | --sqlite | --join | --space] [--seed N] [--seeds N] [--members N]
+//            [--steps N] [--skip N] [--trace] [--to-failure]
 //
 // --raft        bare raft nodes instead of whole members
 // --sqlite      members have the server's own backend, and transfer its files: slower
 // --join        machines enter by --join, lose their disks, and claim each other's names
+// --space       members compact by size, and lack quota, memory or disk space
 // --seed        the first seed (QUORATE_SEED, or 1)
 // --seeds       how many, one after the other (300)
 // --skip        begin so many seeds after the first, to split a series
@@ -57,11 +58,10 @@ Flags flags_from(int argc, char** argv) {
   Flags flags;
   flags.first.seed = quorate::first_seed();
   std::uint64_t skipped = 0;
-  const std::map<std::string_view, bool*> switches{{"--raft", &flags.is_raft},
-                                                   {"--sqlite", &flags.first.uses_sqlite},
-                                                   {"--join", &flags.is_join},
-                                                   {"--trace", &flags.prints_trace},
-                                                   {"--to-failure", &flags.ends_with_failure}};
+  const std::map<std::string_view, bool*> switches{
+      {"--raft", &flags.is_raft},       {"--sqlite", &flags.first.uses_sqlite},
+      {"--join", &flags.is_join},       {"--space", &flags.first.lacks_space},
+      {"--trace", &flags.prints_trace}, {"--to-failure", &flags.ends_with_failure}};
   for (int i = 1; i < argc; ++i) {
     const std::string_view name = argv[i];
     if (const auto found = switches.find(name); found != switches.end()) {
@@ -100,6 +100,7 @@ void print_replay() {
   std::cout << "replay: sim_test " << (under_way.flags.is_raft ? "--raft " : "") << "--seed "
             << options.seed << " --seeds 1 --steps " << options.steps;
   if (options.uses_sqlite) std::cout << " --sqlite";
+  if (options.lacks_space) std::cout << " --space";
   if (under_way.flags.is_join) std::cout << " --join";
   if (options.members != 0) std::cout << " --members " << options.members;
   std::cout << std::endl;

@@ -72,13 +72,15 @@ void Simulation::heal() {
 }
 
 void Simulation::demand_progress() {
-  const Time deadline = world_.scheduler.now() + kTicksToSettle * kTick;
+  const Time late = world_.scheduler.now() + kTicksToSettle / 2 * kTick;
+  // The alarm NOSPACE takes 20 seconds to end, after the clients have deleted their data.
+  const Time deadline =
+      world_.scheduler.now() + (options_.lacks_space ? 2 : 1) * kTicksToSettle * kTick;
   while (!is_served() || !is_settled()) {
     claim(world_.scheduler.now() < deadline, "a healed cluster makes progress");
     claim(world_.scheduler.run_next(), "there is always something to come");
     Member* leads = leader();
-    const bool is_late = world_.scheduler.now() > deadline - kTicksToSettle / 2 * kTick;
-    if (leads == nullptr && is_late) retire_unaware();
+    if (leads == nullptr && world_.scheduler.now() > late) retire_unaware();
     if (leads == nullptr || leads->applied_index() != leads->node()->last_index()) continue;
     retire_non_members(*leads);
     if (leads->node()->transferring_to() == MemberId{}) demand(*leads);

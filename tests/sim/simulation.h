@@ -30,6 +30,7 @@ struct RunOptions {
   std::uint64_t members = 0;     // 0 = the seed decides: 1, 3 or 5
   std::uint64_t steps = 30'000;  // scheduler actions before the faults end
   bool uses_sqlite = false;      // for the backends of whole members
+  bool lacks_space = false;      // see space/space_scenario.h
 };
 
 struct RunResult {

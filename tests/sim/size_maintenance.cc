@@ -13,8 +13,6 @@
 //   5. A defragmentation without an obstacle leaves no bytes of compacted values.
 //
 // A repack that frees less than 2% must not use the reserve, be retried, or leave a finding.
-#include "tests/sim/size_maintenance.h"
-
 #include <algorithm>
 #include <cinttypes>
 #include <cstdio>
@@ -29,6 +27,7 @@
 #include "common/space_thresholds.h"
 #include "server/backend/space_scheduler.h"
 #include "server/replica/space/recent_puts.h"
+#include "tests/sim/seed_loop.h"
 
 namespace quorate::sim {
 namespace {
@@ -468,10 +467,11 @@ class Member {
 };
 
 }  // namespace
-
-void simulate_maintenance(std::uint64_t seed, bool traces) {
-  Rng rng{seed};
-  for (int members = 0; members < 8; ++members) Member{rng, traces}.run();
-}
-
 }  // namespace quorate::sim
+
+int main(int argc, char** argv) {
+  return quorate::sim::run_seeds(argc, argv, 12, [](std::uint64_t seed, bool traces) {
+    quorate::Rng rng{seed};
+    for (int members = 0; members < 8; ++members) quorate::sim::Member{rng, traces}.run();
+  });
+}

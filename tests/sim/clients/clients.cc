@@ -22,7 +22,7 @@ void Clients::ask(ReplicaMember& member) {
   if (drawn < 35) return put(member, some_key());
   if (drawn < 50) return replace(member);
   if (drawn < 60) return remove(member);
-  if (drawn < 62) return compact(member);
+  if (drawn < 62 && compacts_) return compact(member);
   if (drawn < 85) return read(member, Freshness::linearizable);
   read(member, drawn < 92 ? Freshness::serializable : Freshness::historic);
 }

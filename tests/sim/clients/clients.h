@@ -35,6 +35,7 @@ class Clients {
 
   // Sends one random request to this member.
   void ask(ReplicaMember& member);
+  void never_compact() { compacts_ = false; }
   // Sends a put that must succeed. is_served() is true once one has.
   void demand(ReplicaMember& member);
   [[nodiscard]] bool is_served() const { return is_served_; }
@@ -69,6 +70,7 @@ class Clients {
   Known known_;
   std::uint64_t values_ = 0;  // no two are the same
   std::unordered_set<RequestId> dropped_;
+  bool compacts_ = true;
   bool is_served_ = false;
 };
 

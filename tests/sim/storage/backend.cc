@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/page_fill.h"
 #include "tests/sim/failure.h"
 
 namespace quorate::sim {
@@ -13,6 +14,28 @@ void Backend::begin_process(Index log_start, Term its_term) {
   // The server also checkpoints at start, so that it may cut the log.
   storage_->checkpoint();
   durable_ = image().applied;
+  measure();
+}
+
+replica::Restored Backend::state() {
+  replica::Restored state = storage_->state();
+  if (reports_sizes_) state.size = size_;
+  return state;
+}
+
+void Backend::measure() {
+  if (!reports_sizes_) return;
+  PageFill all;
+  PageFill values;
+  size_ = {};
+  value_row_bytes_ = 0;
+  for (const auto& [number, row] : image().rows) {
+    const std::uint64_t bytes = row->key().size() + row->value().size();
+    size_.used_bytes += static_cast<std::int64_t>(all.add_row(bytes));
+    if (row->is_tombstone()) continue;
+    value_row_bytes_ += static_cast<std::int64_t>(values.add_row(bytes));
+  }
+  size_.allocated_bytes = size_.used_bytes;
 }
 
 void Backend::end_process() {
@@ -31,7 +54,7 @@ Time Backend::delay() {
 }
 
 BackendWritten Backend::written() const {
-  return {image().last_row(), durable_, {}, {}};
+  return {image().last_row(), durable_, size_, {}};
 }
 
 // ---- Writes: one after the other
@@ -53,14 +76,26 @@ void Backend::begin(Write write) {
 void Backend::finish_write() {
   Write write = std::move(writes_.front());
   writes_.pop_front();
+  constexpr std::ptrdiff_t kRowsPerSlice = 100;
+  if (reports_sizes_ && std::ssize(write.dropped) > kRowsPerSlice) {
+    const auto rest = write.dropped.begin() + kRowsPerSlice;
+    writes_.push_back({{}, {rest, write.dropped.end()}, std::move(write.done)});
+    write.dropped.erase(rest, write.dropped.end());
+    write.done = [this](const BackendWritten& progress) { checkpointed_(progress); };
+  }
   if (!writes_.empty()) later_(delay(), [this] { finish_write(); });
   if (write.dropped.empty()) {
     storage_->write(std::move(write.batch));
   } else {
     storage_->drop(write.dropped);
   }
+  measure();
   if (rng_.chance(1, 8)) later_(delay(), [this] { checkpoint(); });
   write.done(written());
+}
+
+void Backend::checkpoint_soon() {
+  if (durable_ < image().applied) later_(delay(), [this] { checkpoint(); });
 }
 
 void Backend::checkpoint() {
@@ -77,6 +112,8 @@ void Backend::load(const raft::SnapshotMeta& snapshot,
   later_(delay(), [this, snapshot] {
     replica::Restored state = storage_->install(snapshot);
     durable_ = state.applied;
+    measure();
+    if (reports_sizes_) state.size = size_;
     later_(Time{rng_.between(1'000, 500'000)},
            [this, state = std::move(state)] { std::exchange(loaded_, nullptr)(state); });
   });

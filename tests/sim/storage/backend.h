@@ -26,6 +26,16 @@ class Backend final : public replica::BackendPort, public replica::SnapshotPort 
   void set_speed(const DiskSpeed& speed) { speed_ = speed; }
   [[nodiscard]] const Image& image() const { return storage_->image(); }
   [[nodiscard]] Storage& storage() { return *storage_; }
+  [[nodiscard]] bool is_idle() const { return writes_.empty() && !loaded_; }
+
+  // From now on the backend reports its size, and drops rows in slices between the batches. Its
+  // pages never have gaps, as if it were repacked after each slice.
+  void report_sizes() { reports_sizes_ = true; }
+  [[nodiscard]] replica::BackendSize size() const { return size_; }
+  // The part of that size that is not tombstones.
+  [[nodiscard]] std::int64_t value_row_bytes() const { return value_row_bytes_; }
+  [[nodiscard]] replica::Restored state();
+  void checkpoint_soon();
 
   // The process starts. Its WAL begins after this entry.
   void begin_process(Index log_start, Term its_term);
@@ -62,6 +72,7 @@ class Backend final : public replica::BackendPort, public replica::SnapshotPort 
   template <class Response>
   void begin_read(std::function<Response()> read, Callback<void(Result<Response>)> done);
   void checkpoint();
+  void measure();
   [[nodiscard]] Time delay();
   [[nodiscard]] replica::BackendWritten written() const;
 
@@ -70,6 +81,9 @@ class Backend final : public replica::BackendPort, public replica::SnapshotPort 
   Later later_;
   Checkpointed checkpointed_;
   DiskSpeed speed_;
+  bool reports_sizes_ = false;
+  replica::BackendSize size_;
+  std::int64_t value_row_bytes_ = 0;
   Index durable_;  // applied at the last checkpoint
   std::deque<Write> writes_;
   std::deque<Callback<void()>> reads_;

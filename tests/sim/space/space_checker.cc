@@ -1,0 +1,191 @@
+#include "tests/sim/space/space_checker.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "tests/sim/failure.h"
+#include "tests/sim/space/space_clients.h"
+
+namespace quorate::sim {
+namespace {
+
+using replica::Limit;
+using std::chrono::seconds;
+using Marker = replica::ErasurePort::Marker;
+
+// The backend counts whole pages, and its backlog counts memory. The model counts neither.
+constexpr std::int64_t kSlackBytes = 8192;
+constexpr std::int64_t kSlackPercent = 15;
+// An alarm may wait for a leader, which may be paused.
+constexpr seconds kProposalTimeMax{20};
+// The promised 20 seconds, and the time for a disk that was slow, a measurement and a proposal.
+constexpr seconds kDisarmTimeMax{35};
+
+std::int64_t without_slack(std::int64_t bytes) {
+  return bytes / 100 * (100 - kSlackPercent);
+}
+
+std::size_t place_of(Limit limit) {
+  return static_cast<std::size_t>(limit);
+}
+
+}  // namespace
+
+std::int64_t SpaceChecker::revision() const {
+  return std::min(member_->replica().store().revision().value(), model_.revision());
+}
+
+std::int64_t SpaceChecker::quota_bytes() const {
+  return member_->replica().config().quota_bytes;
+}
+
+// ---- Observing
+
+void SpaceChecker::ticks() {
+  if (member_->space().is_idle()) earlier_ = std::exchange(current_, {.begin = scheduler_.now()});
+  stepped();
+  check_alarm();
+  const SpacePorts& ports = member_->space();
+  claim(ports.marker() == Marker::present || ports.has_erased(defragmented_),
+        "a defrag that has succeeded stays done");
+}
+
+void SpaceChecker::stepped() {
+  note_disk_limit();
+  replica::StoreUse use = member_->replica().quota().use();
+  use.disk.limit_bytes = disk_limits_.back().bytes;
+  const std::int64_t disk_margin =
+      use.disk.limit_bytes / 32 + 2 * member_->replica().config().space.put_bytes_min;
+  for (const Limit limit : replica::kAllLimits) {
+    const replica::LimitUse& now = use.of(limit);
+    Scarcity& worst = current_.limits[place_of(limit)];
+    worst.free_bytes = std::min(worst.free_bytes, now.free_bytes());
+    worst.needed_bytes = std::max(worst.needed_bytes, now.used_bytes + now.wanted_bytes);
+    worst.is_pressing |= now.free_bytes() <= (limit == Limit::disk ? disk_margin : 0);
+  }
+  const std::int64_t live = model_.live_bytes(revision());
+  current_.live_bytes = std::min(current_.live_bytes, live);
+  current_.is_full |=
+      live + SpaceClients::kRequestBytesMax >= without_slack(quota_bytes()) || is_exempt();
+  if (earlier_.is_full || current_.is_full) last_full_ = scheduler_.now();
+}
+
+void SpaceChecker::note_disk_limit() {
+  const std::int64_t bytes = member_->space().measured_limit_bytes();
+  if (!disk_limits_.empty()) {
+    if (disk_limits_.back().bytes == bytes) return;
+    disk_limits_.back().end = revision();
+  }
+  disk_limits_.push_back({bytes, scheduler_.now()});
+}
+
+SpaceChecker::Scarcity SpaceChecker::scarcest(Limit limit) const {
+  const Scarcity& one = earlier_.limits[place_of(limit)];
+  const Scarcity& other = current_.limits[place_of(limit)];
+  return {std::min(one.free_bytes, other.free_bytes),
+          std::max(one.needed_bytes, other.needed_bytes), one.is_pressing || other.is_pressing};
+}
+
+// ---- Compactions
+
+void SpaceChecker::write(LogLevel level, const LogMessage& message, LogFields fields) {
+  next_->write(level, message, fields);
+  if (message.text == "the history is near a limit") {
+    const auto name = std::get<std::string_view>(fields.begin()->value);
+    limit_ = *std::ranges::find(replica::kAllLimits, name, replica::limit_name);
+  } else if (message.text == "starting auto size compaction") {
+    member_->show();
+    judge_compaction(std::get<std::int64_t>(fields.begin()->value));
+  } else if (message.text.starts_with("disarmed this member's NOSPACE alarm")) {
+    count_("alarms that ended by themselves");
+  }
+}
+
+void SpaceChecker::judge_compaction(std::int64_t at) const {
+  constexpr std::array kCounted{"compactions for the quota", "compactions for the memory",
+                                "compactions for the disk"};
+  count_(kCounted[place_of(limit_)]);
+  if (scarcest(limit_).is_pressing) return count_("pressing compactions");
+
+  if (limit_ == Limit::quota) claim(is_due(quota_bytes()), "a history that fits is not compacted");
+  if (limit_ == Limit::disk) {
+    for (const DiskLimit& each : disk_limits_) {
+      // The measurement may have missed a limit that is newer than it.
+      if (each.begin >= earlier_.begin || is_due(each.bytes)) continue;
+      claim(each.end != kNone, "a history that fits is not compacted");
+      claim(have_puts_taken_their_share(each.end), "another program's file costs no history");
+    }
+  }
+  const std::int64_t deleted = model_.last_delete(at);
+  claim(deleted <= std::max<std::int64_t>(member_->replica().store().compacted().value(), 0) ||
+            have_puts_taken_their_share(deleted),
+        "deleting costs no history");
+}
+
+// Puts that have taken a third of the space that was left are half as large as the space that is
+// still free.
+bool SpaceChecker::have_puts_taken_their_share(std::int64_t since) const {
+  std::int64_t taken = model_.put_bytes(revision()) - model_.put_bytes(since - 1);
+  if (limit_ == Limit::memory && taken > 0) taken += kSlackBytes;  // memory grows in blocks
+  return 2 * taken >= without_slack(scarcest(limit_).free_bytes);
+}
+
+// True if the history is as large as the space that this limit leaves free, in a store that is
+// nearly full.
+bool SpaceChecker::is_due(std::int64_t limit_bytes) const {
+  const std::int64_t needed = scarcest(limit_).needed_bytes;
+  const std::int64_t history = needed - std::min(earlier_.live_bytes, current_.live_bytes);
+  const std::int64_t free = limit_bytes - needed;
+  return free <= limit_bytes / (limit_ == Limit::quota ? 4 : 2) + 1 &&
+         history + kSlackBytes >= without_slack(free);
+}
+
+// ---- Alarms
+
+bool SpaceChecker::is_exempt() const {
+  if (!member_->is_up()) return true;
+  const replica::Replica& replica = member_->replica();
+  const membership::Members& members = replica.state().members();
+  const membership::Member* const self = members.find(member_->id());
+  if (self == nullptr || self->is_learner || !members.without_level().empty()) return true;
+  const std::int64_t bytes = member_->space().value_row_bytes() +
+                             static_cast<std::int64_t>(replica.store().unflushed_bytes());
+  return bytes + kSlackBytes >= quota_bytes() / 5 * 6;
+}
+
+void SpaceChecker::raises_alarm() const {
+  count_("alarms");
+  claim(last_full_ && scheduler_.now() - *last_full_ < kProposalTimeMax,
+        "no put is refused for history: only live data raises NOSPACE");
+}
+
+void SpaceChecker::check_alarm() {
+  const bool is_needless = is_healed_ && model_.full_members().contains(member_->id()) &&
+                           member_->node()->leader() != MemberId{} && !is_exempt() &&
+                           model_.live_bytes(revision()) < without_slack(quota_bytes() / 5 * 4);
+  if (!is_needless) alarm_needed_ = scheduler_.now();
+  claim(scheduler_.now() - alarm_needed_ < kDisarmTimeMax,
+        "no put is refused for history: NOSPACE ends once the live data is small");
+}
+
+// ---- Erasure
+
+void SpaceChecker::defragment() {
+  member_->turn([this] {
+    replica::Replica& replica = member_->replica();
+    replica.defragmenter().request([] { return true; },
+                                   [this, applied = replica.applied()](const Status& status) {
+                                     if (!status) return;
+                                     count_("defragmentations");
+                                     defragmented_ = std::max(defragmented_, applied);
+                                   });
+  });
+}
+
+bool SpaceChecker::is_settled() const {
+  if (!member_->is_up()) return true;
+  const bool has_memory = is_exempt() || member_->replica().quota().use().memory.free_bytes() > 0;
+  return has_memory && member_->space().marker() == Marker::absent;
+}
+
+}  // namespace quorate::sim

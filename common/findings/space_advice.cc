@@ -64,6 +64,14 @@ Finding repack_finding(const MemberState& member) {
                       bytes_text(member.overview.db_gap_bytes()))};
 }
 
+Finding erasure_finding(const MemberState& member) {
+  return {Health::warning, "erasure",
+          fmt::format("The defrag of {} may have left compacted values on its disk: {}.",
+                      shown(member.name), shown(member.overview.erasure_failure())),
+          "Free disk space, or let all members catch up. The member keeps trying; `quoratectl "
+          "defrag` tries at once."};
+}
+
 Finding history_finding(const MemberState& member) {
   return {Health::healthy, "history",
           fmt::format("The {} of {} limits the history, not the quota.",
@@ -174,6 +182,7 @@ void add_space_findings(const ClusterState& state, std::vector<Finding>& finding
   for (const MemberState& member : state.members) {
     add_learner_quota(state, member, findings);
     if (!member.overview.repack_obstacle().empty()) findings.push_back(repack_finding(member));
+    if (!member.overview.erasure_failure().empty()) findings.push_back(erasure_finding(member));
     if (is_compacted && !member.overview.history_limit().empty() &&
         member.overview.history_limit() != "quota") {
       findings.push_back(history_finding(member));

@@ -72,6 +72,7 @@ CASES = [
     (gaps(100), "warning", "quota"),
     (gaps(80, repack_obstacle="a link"), "warning", "a cannot repack its backend: a link"),
     (gaps(30, repack_obstacle="a link", a={"disk_full": True}), "warning", "a is full", "repack"),
+    ({"erasure_failure": "the disk is full"}, "warning", "compacted values on its disk: the disk"),
     ({"db_size_in_use": 1000, "alarms": [{"memberID": 1, "alarm": "NOSPACE"}]}, "failing",
      "NOSPACE"),
     ({"alarms": [{"memberID": 2, "alarm": "CORRUPT"}]}, "failing", "CORRUPT"),

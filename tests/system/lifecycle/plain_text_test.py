@@ -1,5 +1,6 @@
 """Where values are on the disk, and how to be rid of old ones (docs/kubernetes.md)."""
 
+import datetime
 import os
 import pathlib
 import random
@@ -10,12 +11,14 @@ import subprocess
 from support.cases.member_case import MemberCase, main
 from support.cluster import lead, leader_of, start_all
 from support.cluster_member import await_same_hash, change_members, write_again
-from support.ctl import CTL, ctl_output, endpoints, run_ctl
+from support.ctl import CTL, ctl_output, endpoints, findings_at, run_ctl
 from support.encoding import b64
 from support.waiting import wait_for
 
 SECRET = "hunter2."
 ERASED = "defragment removed the old entries of the WAL"
+LATER = "defragment will remove the old entries of the WAL later"
+LEFT = "defragment left old entries in the WAL, so bytes of compacted values may remain"
 SENT = "sending database snapshot"
 MANUAL = (pathlib.Path(__file__).parents[3] / "docs/kubernetes.md").read_text()
 RECIPE, PROOF = re.search(r"(?s)To remove the plain text:.*?```sh(.*?)```.*?logs `(.*?)`",
@@ -29,6 +32,14 @@ def files_with_secret(directory):
         except FileNotFoundError:  # a segment was recycled
             return False
     return {path.name for path in pathlib.Path(directory).rglob("*") if has_secret(path)}
+
+
+def marker_of(member):
+    return pathlib.Path(member.directory, "member", "erasing")
+
+
+def time_of(member, message):
+    return datetime.datetime.fromisoformat(member.lines(message)[0]["ts"])
 
 
 def put_together(member, pairs):
@@ -166,12 +177,39 @@ class PlainTextTest(MemberCase):
             self.assertEqual(member.start("--force-new-cluster").get("secret/1"), "cipher..")
             member.stop()
 
-    def test_defrag_keeps_entries_until_they_are_archived(self):
+    def member_that_cannot_archive(self):
         pathlib.Path(self.path("backups")).touch()  # so the directory cannot be made
         member = self.single(f"--backup-dir={self.path('backups')}", "--backup-continuous")
         write_secrets([member])
+        return member
+
+    def test_a_restart_resumes_the_erasure_once(self):
+        member = self.member_that_cannot_archive()
+        defrag(member)
+        member.kill()
+        self.assertEqual(files_with_secret(member.directory), {"00000001.wal"})
+        os.remove(self.path("backups"))
+        member.start().await_line(ERASED)
+        self.assertEqual(files_with_secret(member.directory), set())
+        wait_for("the marker is gone", lambda: not marker_of(member).exists())
+
+    def test_a_failed_erasure_is_a_warning_until_one_succeeds(self):
+        member = self.member_that_cannot_archive()
+        marker_of(member).mkdir()  # so the marker cannot be written
+        defrag(member)
+        member.await_line(LEFT)
+        self.assertEqual([line["level"] for line in member.lines(LEFT)], ["warn"])
+        self.assertIn(("warning", "erasure"), findings_at(member))
+        os.remove(self.path("backups"))
+        member.await_line(ERASED)
+        self.assertNotIn(("warning", "erasure"), findings_at(member))
+
+    def test_defrag_keeps_entries_until_they_are_archived(self):
+        member = self.member_that_cannot_archive()
         defrag(member)
         member.await_line("they are not archived yet")
+        waited = time_of(member, LATER) - time_of(member, "finished defragment")
+        self.assertLess(waited.total_seconds(), 5)
         self.assertEqual(files_with_secret(self.directory), {"00000001.wal"})
         os.remove(self.path("backups"))
         member.await_line(ERASED)

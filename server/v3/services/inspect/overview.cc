@@ -76,6 +76,7 @@ quoratepb::OverviewResponse overview_of(const Services& services, const Inspecti
   }
   response.set_db_gap_bytes(replica.backend_size().gap_bytes);
   response.set_repack_obstacle(services.maintenance.repack_obstacle());
+  response.set_erasure_failure(services.replica.defragmenter().failure());
   response.set_keys(replica.store().index().live_keys());
   response.set_leases(static_cast<std::int64_t>(replica.state().leases().lease_table().size()));
   response.set_watchers(static_cast<std::int64_t>(replica.watches().hub().stats().watchers));
@@ -89,6 +90,7 @@ quoratepb::OverviewResponse overview_of(const Services& services, const Inspecti
     response.mutable_backup()->clear_last_error();
     response.mutable_backup()->clear_bucket();
     response.clear_repack_obstacle();
+    response.clear_erasure_failure();
     response.clear_kept_backends();
   }
   if (!sees_settings) response.clear_lacks_join_ca();

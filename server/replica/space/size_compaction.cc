@@ -4,6 +4,7 @@
 #include <bit>
 #include <cstdlib>
 
+#include "common/compaction_rule.h"
 #include "common/ensure.h"
 #include "common/repack_rule.h"
 

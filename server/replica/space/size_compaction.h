@@ -32,9 +32,6 @@
 
 namespace quorate::replica {
 
-// Below the 80% from which `status` and the alerts warn.
-inline constexpr double kFullShare = 0.75;
-
 // What the history gives way to.
 enum class Limit : std::uint8_t { quota, memory, disk };
 inline constexpr std::array kAllLimits{Limit::quota, Limit::memory, Limit::disk};

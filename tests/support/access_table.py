@@ -1,11 +1,11 @@
-"""The table "Access by endpoint" of docs/security.md, and a request for each of its paths."""
+"""The table "Access by endpoint" of the reference, and a request for each of its paths."""
 
 import pathlib
 import re
 
 from support.encoding import b64
 
-PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs" / "security.md"
+PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs/reference/details.md"
 
 
 def read_table():

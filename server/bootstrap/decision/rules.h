@@ -1,5 +1,5 @@
 // The decision's second step: an ordered table of named rules. The first rule that fits decides.
-// docs/startup-checks.md has the same rows under the same names.
+// docs/reference/details.md has the same rows under the same names.
 #pragma once
 
 #include <span>

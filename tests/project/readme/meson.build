@@ -36,6 +36,14 @@ test(
   timeout : 300,
 )
 
+test(
+  'recovery_steps',
+  python,
+  args : ['-B', files('recovery_test.py'), '--server', quorate, '--ctl', quoratectl],
+  suite : ['slow', 'release'],
+  timeout : 300,
+)
+
 # The programs of docs/clients.md. Skipped when the client is not installed.
 foreach name, language : {'python_etcd3_page': 'python', 'npm_etcd3_page': 'js'}
   test(

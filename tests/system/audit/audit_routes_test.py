@@ -1,4 +1,4 @@
-"""Every route of the table in docs/security.md, and every gRPC method, has a line in the audit log.
+"""Every route of "Access by endpoint", and every gRPC method, has a line in the audit log.
 """
 
 import contextlib

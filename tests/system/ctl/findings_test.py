@@ -13,7 +13,7 @@ from support.clients.grpc_calls import grpc, learn_messages
 from support.ctl import run_ctl
 
 NOW, HOUR, DAY = int(time.time()), 3600, 86400
-LATE = HOUR + HOUR // 2 + 600  # docs/status.md: half an interval and ten minutes of grace
+LATE = HOUR + HOUR // 2 + 600  # as documented: half an interval and ten minutes of grace
 IDS = {"a": 1, "b": 2, "c": 3}
 
 

@@ -1,4 +1,4 @@
-"""Walks the table "Access by endpoint" of docs/security.md: each path in each mode with each login.
+"""Walks the table "Access by endpoint" of the manual: each path in each mode with each login.
 """
 
 import re

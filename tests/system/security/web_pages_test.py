@@ -85,7 +85,7 @@ def head_of(port, method, path, headers, body=None, tls=None):
 
 class WebPagesTest(MemberCase):
     def routes(self, member, *ports):
-        """The port and path of each route of docs/security.md that is not public."""
+        """The port and path of each route of "Access by endpoint" that is not public."""
         numbers = {"client": member.port, "peer": member.peer_port}
         requests = requests_by_path(member)
         found = [(row["port"], requests.get(path, ("GET", path))[1])

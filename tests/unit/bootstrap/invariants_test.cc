@@ -416,7 +416,7 @@ TEST_CASE("each other machine has one of five kinds") {
 }
 
 TEST_CASE("the manual lists the rules in their order") {
-  std::ifstream page{PROJECT_ROOT "/docs/startup-checks.md"};
+  std::ifstream page{PROJECT_ROOT "/docs/reference/details.md"};
   std::string line;
   while (std::getline(page, line) && !line.starts_with("| rule |")) {
   }

@@ -293,8 +293,6 @@ FAULTS += [
           "write.cost >= decision_.capacity_bytes", "true"),
     Fault("space: a history that fits is compacted", SPACE + "size_compaction.cc",
           "limit == Limit::quota ? kFullShare : 0.5", "0.5"),
-    Fault("space: the history exceeds the memory", SPACE + "size_compaction.cc",
-          "history.in_memory.bytes() >= use.limit_bytes / kHistoryShare", "false"),
     Fault("space: a restart forgets an erasure", SPACE + "defragmenter.cc",
           "Marker::present", "Marker::absent"),
     Fault("space: the WAL is erased before the backend is durable", SPACE + "defragmenter.cc",

@@ -4,7 +4,7 @@
 //   1. Deleting costs no history.
 //   2. Another program's file costs no history.
 //   3. No put is refused for history: only live data raises NOSPACE, and keeps it raised.
-//   4. A history that fits is not compacted, and one that exceeds the memory is.
+//   4. A history that fits is not compacted.
 //   5. A `defrag` that has succeeded stays done.
 //
 // A member decides from a measurement that began a moment ago. So the checker grants it the

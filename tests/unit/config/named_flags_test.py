@@ -45,7 +45,7 @@ def listed_flags(page):
 def page_of(*command):
     """Returns the flags and the subcommands in one command's help page."""
     page = output(*command, "--help")
-    lists = re.findall(r"^\S[^\n]*commands:?\n((?: +[^\n]+\n)+)", page, re.M | re.I)
+    lists = re.findall(r"^(?:\S[^\n]*)?commands:?\n((?: +[^\n]+\n)+)", page, re.M | re.I)
     return listed_flags(page), {line.split()[0] for block in lists for line in block.splitlines()}
 
 
@@ -76,7 +76,7 @@ class Messages(unittest.TestCase):
         count = 0
         for file, text in messages("server", "ctl", "common"):
             for program, line in COMMAND.findall(text):
-                words = line.partition(" -- ")[0].split()
+                words = line.partition(" -- ")[0].replace(" -u root ", " ").split()
                 if words[0] in ("version:", "{}"):
                     continue
                 command = [utility if program == "etcdutl" else CTL]

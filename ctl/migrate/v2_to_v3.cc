@@ -43,7 +43,7 @@ class V2ToV3 final : public v3::ClientCommand {
                             "again to copy later changes;\n"
                             "keys deleted from v2 in the meantime stay in v3. Empty directories "
                             "are skipped. So are hidden\n"
-                            "directories, unless given as [directory].",
+                            "keys, and hidden directories unless given as [directory].",
              .examples =
                  "  quoratectl migrate v2-to-v3 --prefix /v2\n"
                  "  quoratectl migrate v2-to-v3 --v2-endpoints http://old:2379 --prefix ''\n"

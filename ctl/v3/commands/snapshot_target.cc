@@ -4,8 +4,10 @@
 #include <cerrno>
 #include <chrono>
 #include <ctime>
+#include <fcntl.h>
 #include <filesystem>
 #include <ostream>
+#include <sys/file.h>
 #include <thread>
 #include <tuple>
 #include <utility>
@@ -136,8 +138,22 @@ Status SnapshotTarget::begin(Data data, std::optional<SavedState> state) {
     if (data == Data::stale) mark_stale();
     return {};
   }
-  // A name has only seconds, and a save must not replace the one just before it.
-  while (std::ranges::count(earlier_, dated_->time = std::time(nullptr), &DatedName::time) > 0) {
+  // A name has only seconds, and a save must not replace another. Runs take turns at choosing, and
+  // see each other's part files. In a bucket, a run that has not finished is invisible.
+  const Descriptor turn = client_ ? Descriptor{} : Descriptor::open(place_, O_RDONLY);
+  // The lock may be another program's, as with `flock DIR quoratectl`, so the wait is short.
+  for (int tries = 0; turn.is_open() && tries < 100; ++tries) {
+    if (::flock(turn.get(), LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK) break;
+    std::this_thread::sleep_for(std::chrono::milliseconds{50});
+  }
+  const auto is_taken = [this](std::time_t time) {
+    if (client_) return std::ranges::count(earlier_, time, &DatedName::time) > 0;
+    const std::string begin = DatedName{time}.text();
+    const auto items = PosixDisk{}.list(place_);
+    return items && std::ranges::any_of(
+                        *items, [&](const DirItem& each) { return each.name.starts_with(begin); });
+  };
+  while (is_taken(dated_->time = std::time(nullptr))) {
     std::this_thread::sleep_for(std::chrono::milliseconds{50});
   }
   dated_->state = state;

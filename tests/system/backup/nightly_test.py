@@ -117,6 +117,12 @@ class DirectoryTest(NightlyCase, DirectoryCase):
         self.assertIn("-r9.db", " ".join(self.names()))
         run_ctl("snapshot", "status", self.folder, status=0)
 
+    def test_runs_at_once_replace_no_file_of_each_other(self):
+        member = self.single()
+        with concurrent.futures.ThreadPoolExecutor(3) as pool:
+            list(pool.map(lambda _: self.save(member), range(3)))
+        self.assertEqual(len(self.names()), 3)
+
     @needs_etcd
     def test_keep_works_against_etcd(self):
         self.use_etcd()

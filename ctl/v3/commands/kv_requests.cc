@@ -231,7 +231,7 @@ Outcome<pb::DeleteRangeRequest> DelFlags::request(const std::vector<std::string>
   const auto truth = std::ranges::find_if(args, [](const std::string& word) {
     return absl::EqualsIgnoreCase(word, "true") || absl::EqualsIgnoreCase(word, "false");
   });
-  if (args.size() > 1 && truth != args.end() && !range) {
+  if ((args.size() > 1 || from_key) && truth != args.end() && !range) {
     return bad_args(
         fmt::format("{} would be an end of the deleted range. A switch takes its value only after "
                     "=, without a space. If you mean the range, add --range",

@@ -186,7 +186,7 @@ class OneMember(ClusterCase):
         for key in ("/a", "b", "u", "v"):
             self.server.put(key, "kept")
         for line in ("/a --prev-kv true", "/a --must-exist False", "--prev-kv true v",
-                     "/a --dry-run true"):
+                     "/a --dry-run true", "--from-key false"):
             self.ctl(self.at, "del", *line.split(), status=128)
             self.assertIn("add --range", self.stderr, line)
         self.assertEqual([self.server.get(key) for key in ("/a", "b", "u")], ["kept"] * 3)

@@ -11,6 +11,7 @@
 #include "common/ensure.h"
 #include "common/text/comma_list.h"
 #include "common/text/go_text.h"
+#include "common/text/hidden_passwords.h"
 
 namespace quorate::cli {
 namespace {
@@ -21,7 +22,8 @@ std::string invalid_value(Syntax syntax, const Flag& flag, const Marked& use, co
                        flag.alias.empty() ? "" : '-' + flag.alias + ", ", flag.name, error.message);
   }
   return fmt::format("invalid {}value {} for {}-{}: {}", flag.is_bool() ? "boolean " : "",
-                     go_quoted(use.value), flag.is_bool() ? "" : "flag ", use.name, error.message);
+                     go_quoted(without_url_password(use.value)), flag.is_bool() ? "" : "flag ",
+                     use.name, error.message);
 }
 
 bool has_form(const Flag& flag, std::string_view form) {

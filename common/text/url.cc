@@ -89,7 +89,8 @@ Error with_list_advice(Error error, std::string_view item, std::string_view list
 
 // A slash or a comma in a password ends the URL early, so `error` may quote a part of the password.
 Error list_error(Error error, std::string_view item, std::string_view list) {
-  const std::string masked = without_url_passwords(list);
+  const std::string masked = list.find("://") == kNowhere ? without_url_password(std::string{list})
+                                                          : without_url_passwords(list);
   if (masked == list) return with_list_advice(std::move(error), item, list);
   if (const auto urls = parse_urls(masked); !urls) return urls.error();
   return bad_url(go_quoted(masked) + " has a special character in a password; percent-encode it");

@@ -27,8 +27,9 @@ void use(FlagSet& flags, const std::string& name, const std::string& variable,
   // A value that is only a Windows line end counts as unset, unless a path of that name exists.
   if (without_line_end(value).empty() && !(is_text && path_exists(value))) return;
   if (const Status done = flags.set(name, value); !done) {
-    throw ConfigError{kExitRefused, fmt::format("invalid value {} for {}: {}", go_quoted(value),
-                                                variable, done.error().message)};
+    throw ConfigError{kExitRefused,
+                      fmt::format("invalid value {} for {}: {}", go_quoted(loggable(name, value)),
+                                  variable, done.error().message)};
   }
   log.info("recognized and used environment variable",
            {{"variable-name", variable}, {"variable-value", loggable(name, value)}});

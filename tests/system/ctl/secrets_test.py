@@ -82,6 +82,7 @@ class Output(SecretsCase):
         for text in (f"-p{SECRET}", f"stray -p{SECRET}", f"stray -p {SECRET}",
                      f"gateway start -p{SECRET}", f"--advertise-client-urls=http://a:{SECRET}@b",
                      f"--advertise-client-urls=http://a:{SECRET}/c@b:1",
+                     f"--advertise-client-urls=a:{SECRET}@b:1",
                      f"--initial-advertise-peer-urls=http://a:{SECRET},c@b:1"):
             done = subprocess.run([self.program, *text.split()], cwd=self.directory, text=True,
                                   capture_output=True, check=False)

@@ -359,7 +359,8 @@ void Import::warn_of_bump() const {
       "clients then drop their caches. If etcdutl or Quorate 0.10.0 restores any member, restore "
       "every member with --bump-revision=" +
           std::to_string(kKubernetesBump) + for_etcdutl +
-          " --mark-compacted. To keep the revisions, restore all members with --bump-revision=0",
+          " --mark-compacted. To keep the revisions, and beside etcd 3.4, which lacks these flags, "
+          "restore with --bump-revision=0",
       {{"new-revision", bumped_->value()}});
 }
 

@@ -200,7 +200,7 @@ class BackupUsersTest(AuditCase, AccessCase, DirectoryCase):
         return self.ctl("snapshot", "get", f"{self.folder}/{name}", "secret").split()[1]
 
     def check_users(self, *flags):
-        member = self.single(self.USERS, *flags)
+        member = self.single(*flags)
         self.add_users(member)
         member.audit.take()
         for user in ("ann", "cron"):
@@ -221,10 +221,10 @@ class BackupUsersTest(AuditCase, AccessCase, DirectoryCase):
         self.assertIn("user name is empty", self.save([member], status=5))
 
     def test_a_named_user_saves_and_gains_nothing_else(self):
-        self.check_users()
+        self.check_users("--backup-users=ann,cron")
 
     def test_the_same_with_a_jwt(self):
-        self.check_users(self.jwt())
+        self.check_users(self.USERS, self.jwt())
 
     def test_a_certificate_counts_only_while_its_user_exists(self):
         member = self.member("a", self.USERS)

@@ -138,6 +138,11 @@ std::string full_store_advice(const ClusterState& state) {
   if (is_full_of_live_data(state)) {
     return fmt::format("{} Then run `quoratectl alarm disarm`.", kLiveDataAdvice);
   }
+  // A compaction would only cost the history.
+  if (compacts_by_size(state)) {
+    return "Find what takes the space with `quoratectl du` and delete it. The alarm ends by itself "
+           "once the live data has been below 80% of the quota for 20 seconds.";
+  }
   return fmt::format(
       "Find what takes the space with `quoratectl du` and delete it, or raise "
       "--quota-backend-bytes. After a delete, run `quoratectl status` again for the "

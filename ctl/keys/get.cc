@@ -267,6 +267,7 @@ Outcome<bool> Get::print_range(v3::Context& context, const browse::Sources& sour
   const Error& error = response.error();
   const bool may_be_long =
       sources.client && !request.range_end().empty() && !get_.count_only &&
+      request.sort_order() == pb::RangeRequest::NONE &&
       (client::is_too_large(error) || sources.client->has_timed_out_at_server(error));
   return Failure{
       kExitError, error.message,

@@ -78,7 +78,7 @@ Report leases_report(const pb::LeaseLeasesResponse& r) {
 // etcdctl's message for a failed "grant" or "revoke".
 Failure failed_to(const char* what, const Failure& failure) {
   if (failure.status != kExitError || failure.text.empty()) return failure;
-  return {kExitError, fmt::format("failed to {} lease ({})", what, failure.text)};
+  return {kExitError, fmt::format("failed to {} lease ({})", what, failure.text), failure.after};
 }
 
 // etcdctl reports any error of `lease timetolive` and `lease list` as a connection error.

@@ -33,6 +33,7 @@ struct UndoOptions {
   // include the mistake. The same holds for "02:14" on the next day, and for a replaced backup.
   std::string command;
   std::string dry_run_command;
+  std::string snapshot_command;
   bool is_dry_run = false;
   bool is_confirmed = false;
   bool ignores_gone_leases = false;
@@ -89,7 +90,14 @@ class Undoing {
     Status done = backup_ != nullptr ? store.check_quota(totals_.growth)
                                      : v3::check_quota_beside_history(
                                            store.client(), totals_.growth, store.timeout());
-    if (!done) done = Error{done.error().code, done.error().message + kNothingChanged};
+    if (!done) {
+      std::string text = done.error().message + kNothingChanged;
+      if (backup_ == nullptr && done.error().code == Code::failed_precondition) {
+        text += ".\nKeep the old values with `snapshot save FILE`, and then run:\n  " +
+                options_.snapshot_command;
+      }
+      done = Error{done.error().code, std::move(text)};
+    }
     if (done && !options_.is_dry_run && writes() > 0) done = confirm_and_write(scope);
     if (run_.style.is_json) end_json();
     if (done && options_.is_dry_run && options_.time && writes() > 0) {
@@ -436,6 +444,8 @@ class Undo final : public BrowseCommand {
     if (!newest) return newest.error();
     UndoWords words{repeated_flags(run), args};
     options_.command = undo_line(run.context, root(), options_.revision, words);
+    options_.snapshot_command = undo_line(run.context, root(), options_.revision,
+                                          {words.flags + " --from-file FILE", args});
     words.flags += " --dry-run";
     options_.dry_run_command = undo_line(run.context, root(), options_.revision, words);
     return Undoing{run, options_, *newest}.undo(scope);

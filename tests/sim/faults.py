@@ -292,7 +292,7 @@ FAULTS += [
     Fault("space: a write is refused although a compaction would make space", SPACE + "quota.cc",
           "write.cost >= decision_.capacity_bytes", "true"),
     Fault("space: a history that fits is compacted", SPACE + "size_compaction.cc",
-          "limit == Limit::quota ? kFullShare : 0.5", "0.5"),
+          "limit == Limit::quota ? kFullShare : kFullDiskShare", "0.5"),
     Fault("space: a restart forgets an erasure", SPACE + "defragmenter.cc",
           "Marker::present", "Marker::absent"),
     Fault("space: the WAL is erased before the backend is durable", SPACE + "defragmenter.cc",

@@ -38,11 +38,11 @@ struct QuotaUse {
   [[nodiscard]] bool has_space_for(std::uint64_t bytes) const {
     return quota_bytes <= 0 || std::cmp_less(bytes, quota_bytes - used_bytes);
   }
-  [[nodiscard]] bool may_compact_for(std::uint64_t bytes) const {
+  [[nodiscard]] bool may_compact_for(std::uint64_t bytes, double full_share) const {
     const auto used = static_cast<double>(used_bytes);
     const auto quota = static_cast<double>(quota_bytes);
     const auto added = static_cast<double>(bytes);
-    return quota > 0 && used + added > kFullShare * quota && added > kSparedShare * (quota - used);
+    return quota > 0 && used + added > full_share * quota && added > kSparedShare * (quota - used);
   }
   [[nodiscard]] std::string shortage_text(std::uint64_t bytes) const {
     return fmt::format("this needs about {}, {} the store already uses {} of its quota of {}",
@@ -112,6 +112,15 @@ std::int64_t read_history_bytes(Client& client) {
          usage->total().history_revisions() * std::int64_t{PageFill::kColumnBytes};
 }
 
+// Beyond the reserve. Nothing if the member does not tell.
+std::optional<std::int64_t> read_free_disk_bytes(Client& client, std::chrono::nanoseconds timeout) {
+  constexpr const char* kGauge = "quorate_disk_available_bytes";
+  const auto page =
+      http_get(client.loop(), client.config(), connected_endpoint(client), "/metrics", timeout);
+  if (!page || page->find(kGauge) == std::string::npos) return std::nullopt;
+  return static_cast<std::int64_t>(std::clamp(metric_value(*page, kGauge), 0.0, 1e18));
+}
+
 // bbolt may fill only half of each page, so the estimate cannot tell whether the write fits etcd.
 void warn_if_etcd(Client& client, std::chrono::nanoseconds timeout) {
   const auto page =
@@ -178,19 +187,25 @@ Status check_quota_beside_history(Client& client, const Growth& growth,
   const std::uint64_t bytes = growth.bytes();
   auto use = measure(client, bytes, timeout, AwaitCompaction::yes);
   if (!use) return use.error();
-  if (!use->may_compact_for(bytes)) return {};
+  const bool is_near_quota = use->may_compact_for(bytes, kFullShare);
+  if (!is_near_quota && bytes < kBulkBytes) return {};
   const auto overview = read_overview(client, timeout);
+  const auto refusal = [](std::string text) {
+    return Error{Code::failed_precondition, std::move(text)};
+  };
   if (!overview.compacts_by_size()) {
     use->used_bytes -= std::min(repacked_bytes(overview), use->used_bytes);
-    if (use->has_space_for(bytes)) return {};
+    return use->has_space_for(bytes) ? Status{} : refusal(use->shortage_text(bytes));
   }
-  return Error{Code::failed_precondition,
-               fmt::format("{}{}. First keep the old values with `snapshot save FILE`. Then repeat "
-                           "this command with --from-file FILE",
-                           use->shortage_text(bytes),
-                           overview.compacts_by_size()
-                               ? ", so the server could drop the old revision halfway"
-                               : "")};
+  constexpr const char* kDanger = ", so the server could drop the old revision halfway";
+  if (is_near_quota) return refusal(use->shortage_text(bytes) + kDanger);
+  const std::optional<std::int64_t> free_bytes = read_free_disk_bytes(client, timeout);
+  if (!free_bytes) return {};
+  const QuotaUse disk{use->used_bytes, use->used_bytes + *free_bytes};
+  if (!disk.may_compact_for(bytes, kFullDiskShare)) return {};
+  return refusal(fmt::format("this needs about {}, and the member's disk has {} left{}",
+                             size_text(bytes), size_text(static_cast<std::uint64_t>(*free_bytes)),
+                             kDanger));
 }
 
 }  // namespace quorate::ctl::v3

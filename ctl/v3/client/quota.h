@@ -32,7 +32,8 @@ enum class AwaitCompaction : bool { no, yes };
 Status check_quota(Client& client, const Growth& growth, std::chrono::nanoseconds timeout,
                    AwaitCompaction awaits = AwaitCompaction::yes);
 // The same for an `undo`, whose source is the store's own history. So that history is not free
-// space, and the writes must not cause a compaction by size.
+// space, and the writes must not cause a compaction by size, for the quota or for the disk. The
+// error gives no advice.
 Status check_quota_beside_history(Client& client, const Growth& growth,
                                   std::chrono::nanoseconds timeout);
 

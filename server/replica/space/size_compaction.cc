@@ -25,7 +25,7 @@ std::int64_t disk_floor(const StoreUse& store, std::int64_t live_bytes) {
 double fullness(const StoreUse& store, Limit limit) {
   const LimitUse& use = store.of(limit);
   if (limit == Limit::disk && use.limit_bytes < disk_floor(store, 0)) return 0;
-  const double share = limit == Limit::quota ? kFullShare : 0.5;
+  const double share = limit == Limit::quota ? kFullShare : kFullDiskShare;
   return static_cast<double>(use.used_bytes + use.wanted_bytes) /
          (share * static_cast<double>(std::max<std::int64_t>(use.limit_bytes, 1)));
 }

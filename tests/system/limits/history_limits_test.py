@@ -119,6 +119,20 @@ class DiskTest(SmallDiskCase, AccessCase):
         update(caller, 40)
         self.assertGreater(compacted(member), 0)
 
+    def test_an_undo_that_could_fill_the_disk_refuses_at_the_start(self):
+        member = form([self.on_disk("a", 200, BY_SIZE, f"--wal-segment-bytes={MEGABYTE}")])[0]
+        member.start()
+        caller = self.anonymous(member)
+        revision = [caller.put(b"app/%d" % each, VALUE) for each in range(8 * 50)][-1]
+        caller.call("KV/DeleteRange", key=b"app/", range_end=b"app0")
+        wait_for("the member has measured its disk",
+                 lambda: member.metric("quorate_disk_available_bytes") < 105 * MEGABYTE)
+        undo = (endpoints(member), "--command-timeout=60s", "undo", f"--to-revision={revision}",
+                "--yes")
+        self.assertRegex(run_ctl(*undo, "app/", status=1).stderr, "(?s)disk has.*--from-file")
+        run_ctl(*undo, "app/10", status=0)
+        self.assertLessEqual(compacted(member), 0)
+
     def test_another_programs_file_costs_history_only_after_puts(self):
         member = form([self.on_disk("a", 200, BY_SIZE, f"--wal-segment-bytes={MEGABYTE}")])[0]
         member.start()

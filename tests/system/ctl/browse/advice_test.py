@@ -74,13 +74,13 @@ class BesideTheQuota(AdviceCase):
         self.run_ctl("del", "--prefix", "app/")
         undo = ["undo", f"--to-revision={revision}", "--yes"]
         said = self.refusal(*undo, "app/")
-        self.assertRegex(said, "halfway.*snapshot save FILE.*--from-file FILE")
+        self.assertRegex(said, "(?s)halfway.*snapshot save FILE.*--from-file FILE")
         self.assertNotIn("ompact", said)
         self.assertEqual(self.stored(), {})
         self.run_ctl(*undo, "--exact", "app/7")
         snapshot = os.path.join(self.scratch, "kept.db")
         self.run_ctl("snapshot", "save", snapshot)
-        self.run_ctl(*undo, "app/", "--from-file", snapshot)
+        self.shell(said.splitlines()[-1].replace("FILE", f"'{snapshot}'"))
         self.assertEqual(self.stored(), wanted)
 
 
@@ -91,7 +91,7 @@ class WithoutCompaction(AdviceCase):
         revision = self.put_all([f"app/{n}" for n in range(240)], "v" * 15000, batch=40)
         self.run_ctl("del", "--prefix", "app/")
         said = self.refusal("undo", f"--to-revision={revision}", "--yes", "app/")
-        self.assertRegex(said, "already uses.*snapshot save FILE.*--from-file FILE")
+        self.assertRegex(said, "(?s)already uses.*snapshot save FILE.*--from-file FILE")
         self.assertNotIn("ompact", said)
         self.assertEqual(self.stored(), {})
 

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <filesystem>
 #include <limits>
 #include <map>
 #include <ostream>
@@ -218,11 +219,23 @@ void Importing::note_excluded_keys() {
     const std::string folder = options_.source.flattens ? flattened_folder(name) : "";
     if (!folder.empty()) is_excluded_[prefix_ + folder] = is_excluded;
   };
-  for (const std::string& name : files_.excluded) {
+  const auto spare = [&](const std::string& name) {
     is_excluded_[prefix_ + name] = true;
     note_folder(name, true);
-  }
+  };
+  for (const std::string& name : files_.excluded) spare(name);
   for (const SourceFile& file : files_.files) note_folder(file.name, false);
+  // If db.yaml fills the folder of the excluded db/, only the names in that directory are spared.
+  for (const std::string& name : files_.excluded) {
+    if (is_excluded_[prefix_ + name]) continue;
+    std::error_code error;
+    for (std::filesystem::directory_iterator each{options_.path + '/' + name, error}, end;
+         !error && each != end; each.increment(error)) {
+      std::error_code ignored;
+      spare(name + each->path().filename().string() + (each->is_directory(ignored) ? "/" : ""));
+    }
+    if (error) spare(name);
+  }
 }
 
 // The innermost folder decides. If a.json is excluded, a/old is spared. But a/x/old is not spared
@@ -343,7 +356,7 @@ In a directory:
   extension: `port: 1` in db.yaml gives db/port. Two files that give one key are an error.
 - Names that begin with a dot, such as .git, are skipped, and the summary counts them.
 - A link must end inside the directory, as those of a mounted ConfigMap do, and not at a name
-  that begins with a dot.
+  that begins with a dot or is excluded.
 - --exclude skips the files and directories that match. A pattern may have *, ? and **. As in
   .gitignore, a slash at its end matches only directories, and any other slash makes it a path
   from the top of the directory.

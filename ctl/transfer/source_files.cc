@@ -5,6 +5,7 @@
 #include <deque>
 #include <filesystem>
 #include <fstream>
+#include <ranges>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -58,6 +59,11 @@ bool is_submodule(const Path& directory) {
   return false;
 }
 
+bool leads_to_directory(const Path& path) {
+  std::error_code ignored;
+  return std::filesystem::is_directory(path, ignored);
+}
+
 // A pattern of --exclude. Its slashes mean what they do in .gitignore.
 struct Exclusion {
   Pattern pattern;
@@ -85,7 +91,7 @@ class DirectoryWalk {
   // Links are followed last. The directory's own size is known by then, so the budget does not
   // depend on the order in which the file system lists the names.
   Result<SourceFiles> run(const Path& path, const struct stat& facts) {
-    note(add_directory(path, facts, ""));
+    note(add_directory(path, facts, "", ""));
     for (; !links_.empty(); links_.pop_front()) {
       const Link& link = links_.front();
       open_ = link.open;
@@ -115,8 +121,10 @@ class DirectoryWalk {
     return is_new ? found_.expansion.own_bytes : found_.expansion.added_bytes;
   }
 
-  // `folder` is the directory's path below the root, with a slash at its end.
-  Status add_directory(const Path& path, const struct stat& facts, const std::string& folder) {
+  // `folder` is the directory's path below the root, with a slash at its end. `real_folder` is the
+  // same with its links resolved.
+  Status add_directory(const Path& path, const struct stat& facts, const std::string& folder,
+                       const std::string& real_folder) {
     const Inode id{facts.st_dev, facts.st_ino};
     if (std::ranges::count(open_, id) > 0) {
       return unfit_path(path, "leads back to a directory that contains it; remove the link");
@@ -133,8 +141,11 @@ class DirectoryWalk {
       (name == ".git" ? has_git : has_others) = true;
       if (name.starts_with('.')) {
         found_.hidden.insert(folder + name);
-      } else if (!excludes(*each, folder + name)) {
-        note(add(each->path(), folder + name));
+      } else if (is_excluded(*each, folder + name) ||
+                 (real_folder != folder && is_excluded(*each, real_folder + name))) {
+        found_.excluded.insert(folder + name + (leads_to_directory(*each) ? "/" : ""));
+      } else {
+        note(add(each->path(), folder + name, real_folder + name));
       }
     }
     open_.pop_back();
@@ -144,35 +155,33 @@ class DirectoryWalk {
     return {};
   }
 
-  // Notes the name if it is excluded.
-  bool excludes(const std::filesystem::directory_entry& entry, const std::string& name) {
+  [[nodiscard]] bool is_excluded(const Path& path, const std::string& name) const {
     return std::ranges::any_of(exclusions_, [&](const Exclusion& exclusion) {
-      if (!exclusion.pattern.matches(name)) return false;
-      std::error_code ignored;
-      const bool is_directory = entry.is_directory(ignored);
-      if (exclusion.needs_directory && !is_directory) return false;
-      found_.excluded.insert(is_directory ? name + '/' : name);
-      return true;
+      return exclusion.pattern.matches(name) &&
+             (!exclusion.needs_directory || leads_to_directory(path));
     });
   }
 
-  Status add(const Path& path, std::string name) {
+  Status add(const Path& path, std::string name, const std::string& real_name) {
     struct stat facts {};
     if (::lstat(path.c_str(), &facts) != 0) return unreadable_path(path, errno);
-    if (!S_ISLNK(facts.st_mode)) return add_target(path, facts, std::move(name));
+    if (!S_ISLNK(facts.st_mode)) return add_target(path, facts, std::move(name), real_name);
     links_.push_back({path, std::move(name), open_});
     return {};
   }
 
   Status follow(const Link& link) {
-    if (Status inside = check_link(link.path); !inside) return inside;
+    const auto real_name = check_link(link.path);
+    if (!real_name) return real_name.error();
     struct stat facts {};
     if (::stat(link.path.c_str(), &facts) != 0) return unreadable_path(link.path, errno);
-    return add_target(link.path, facts, link.name);
+    return add_target(link.path, facts, link.name, *real_name);
   }
 
-  Status add_target(const Path& path, const struct stat& facts, std::string name) {
-    if (S_ISDIR(facts.st_mode)) return add_directory(path, facts, name + '/');
+  Status add_target(const Path& path, const struct stat& facts, std::string name,
+                    const std::string& real_name) {
+    if (S_ISDIR(facts.st_mode))
+      return add_directory(path, facts, name + '/', real_name.empty() ? "" : real_name + '/');
     if (!S_ISREG(facts.st_mode)) return unfit_path(path, "is neither a file nor a directory");
     sum_for(facts) += found_.files.emplace_back(source_file(std::move(name), facts)).bytes;
     return {};
@@ -180,20 +189,30 @@ class DirectoryWalk {
 
   // A link in a pull request must not copy the secrets of the machine that imports it, such as the
   // token in .git/config. The files of a mounted ConfigMap are links into a folder ..TIME.
-  [[nodiscard]] Status check_link(const Path& path) const {
+  // Returns the target's path below the root, without such a folder.
+  [[nodiscard]] Result<std::string> check_link(const Path& path) const {
     std::error_code error;
     const Path target = std::filesystem::canonical(path, error);
     if (error)
       return unfit_path(path, "is a link that cannot be followed: " + go_errno(error.value()));
     const auto [rest_of_root, below] = std::ranges::mismatch(root_, target);
-    const bool is_inside = rest_of_root == root_.end();
-    const auto is_hidden = [](const Path& name) {
-      return name.native().starts_with('.') && !name.native().starts_with("..");
+    const auto refusal = [&](const char* kind) {
+      return unfit_path(path,
+                        fmt::format("is a link to {}, which is {}", shown(target.string()), kind));
     };
-    if (is_inside && std::none_of(below, target.end(), is_hidden)) return {};
-    return unfit_path(
-        path, fmt::format("is a link to {}, which is {}; replace the link with a copy",
-                          shown(target.string()), is_inside ? "hidden" : "outside the directory"));
+    if (rest_of_root != root_.end())
+      return refusal("outside the directory; replace the link with a copy");
+    Path reached = root_;
+    Path name;
+    for (const Path& part : std::ranges::subrange(below, target.end())) {
+      reached /= part;
+      if (part.native().starts_with("..")) continue;
+      if (part.native().starts_with('.')) return refusal("hidden; replace the link with a copy");
+      name /= part;
+      if (is_excluded(reached, name.string()))
+        return refusal("excluded; exclude the link too, or replace it with a copy");
+    }
+    return name.string();
   }
 
   const Path root_;

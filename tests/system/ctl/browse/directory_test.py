@@ -39,7 +39,7 @@ class Directories(FilesCase):
             (self.root / name).symlink_to("..data/" + name)
         link = pathlib.Path(self.directory, "link")
         link.symlink_to(self.root)
-        self.lines("import", link, "--flatten")
+        self.lines("import", link, "--flatten", "--exclude=.*")
         self.assertEqual(sorted(self.pairs()), ["db/hosts/0", "db/hosts/1", "db/port", "s/motd"])
 
     def test_a_bad_file_stops_everything(self):
@@ -110,6 +110,22 @@ class Directories(FilesCase):
                 self.assertEqual(self.pairs().keys(), names - skipped)
         self.assertIn("name a directory", self.unchanged_by(
             "import", self.root / "a.md", "--exclude=*.md", status=128))
+
+    def test_no_link_brings_in_an_excluded_file(self):
+        self.write({"secrets/db": "pw", "secrets/other": "v", "plain": "v"})
+        link = self.root / "link"
+        for target, pattern in (("secrets", "/secrets/"), ("secrets/db", "/secrets/"),
+                                ("secrets/db", "db"), ("secrets/db", "secrets/db")):
+            with self.subTest(target=target, pattern=pattern):
+                link.unlink(missing_ok=True)
+                link.symlink_to(target)
+                self.assertRegex(
+                    self.unchanged_by("import", self.root, f"--exclude={pattern}", status=3),
+                    "config/link is a link to .*, which is excluded")
+        link.unlink()
+        link.symlink_to("secrets")
+        self.lines("import", self.root, "--exclude=secrets/db")
+        self.assertEqual(sorted(self.pairs()), ["link/other", "plain", "secrets/other"])
 
     def test_links_and_aliases_share_one_budget(self):
         def doubled(root):

@@ -75,6 +75,15 @@ class Prunes(FilesCase):
         self.assertEqual(self.pairs(), FLAT | dict.fromkeys(kept, "v"))
         self.lines(*words, "--diff")
 
+    def test_a_prune_keeps_an_excluded_directory_in_the_folder_of_an_imported_file(self):
+        self.write(FILES)
+        self.lines(*self.load)
+        self.write({"db/prod.yaml": "b: 1", "db/notes": "new", "db/s/x.yaml": "c: 1"})
+        kept = ["app/db/prod/b", "app/db/notes", "app/db/s/x/c"]
+        self.put_all([*kept, "app/db/old", "app/db/gone/b"])
+        self.assertEqual(self.json(*self.prune, "--exclude=db/", "-y")["deleted"], 2)
+        self.assertEqual(self.pairs(), FLAT | dict.fromkeys(kept, "v"))
+
     def test_a_prune_fails_if_another_client_has_made_the_prefix_differ(self):
         self.write({".hidden": ""})
         for key, write in (

@@ -123,7 +123,10 @@ Outcome<> check_dropped_flags(const Line& line, std::ostream& err) {
     if (cli::find_go_flag(command.root(), flag)) {
       err << "Warning: " << flag << " has no effect here. For v2, put it before the command.\n";
     } else if (cli::find_go_flag(command, flag)) {
-      err << "Warning: " << flag << " has no effect here. Put it before --.\n";
+      const bool follows_dashes =
+          std::ranges::find(line.words, "--") < std::ranges::find(line.words, word);
+      err << "Warning: " << flag << " has no effect here. Put it before "
+          << (follows_dashes ? "--" : "the arguments") << ".\n";
     } else if (dashes == 2) {
       err << "Warning: v2's " << command.name() << " does not take " << go_quoted(flag)
           << " for a flag.\n"

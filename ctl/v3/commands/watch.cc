@@ -211,7 +211,7 @@ void Show::drop_if_oversized(std::vector<std::string>& variables, const std::str
   if (dropped == 0) return;
   context_.err() << fmt::format(
       "Warning: {} of revision {} is too large for the environment, so the command runs without "
-      "it. With --settle, the command reads the keys itself.\n",
+      "it. With --settle instead of --resume, the command reads the keys itself.\n",
       name, revision);
 }
 

@@ -123,6 +123,9 @@ class OneMember(ClusterCase):
             self.ctl(self.at, *line.split(), status=status)
             self.assertRegex(self.stderr, f"Warning: .*{flag}")
             self.assertNotIn("secret", self.stderr)
+        for line, place in (("get -- k --sort", "--"), ("get --quorum k --sort", "the arguments")):
+            self.ctl(self.at, "--v2", *line.split(), status=None)
+            self.assertIn(f"Put it before {place}.", self.stderr)
         for line in ("put -- k --context", "get -- --prefix", "get -- -a -", "get -- -a --",
                      "--v2 set -- k --if-absent"):
             self.ctl(self.at, *line.split())

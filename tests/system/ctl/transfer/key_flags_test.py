@@ -321,6 +321,7 @@ class WatchTest(StoreCase):
                             env={**os.environ, "ETCD_WATCH_VALUE": "inherited"})
         self.assertEqual(self.read("seen"), b"7 %d\n7 0\n7 0\n0 2\n7 6\n" % (fitting + 2))
         self.assertEqual((done.stderr.count(b"too large"), self.position()), (3, last))
+        self.assertIn(b"--settle instead of --resume", done.stderr)
 
     def test_a_command_that_fails_gets_its_whole_revision_again(self):
         self.begin()

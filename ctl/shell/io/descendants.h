@@ -13,13 +13,14 @@ struct Descendant {
   int group = 0;
   int session = 0;
   std::string name{};  // at most 15 bytes; empty for a zombie
+  int proc_id = 0;     // its ID in /proc, which may belong to an outer PID namespace
 };
 
 // The children that are not in `spared`, and all processes below them. Parents come first.
-// Empty without the /proc of our PID namespace.
+// Empty without a /proc that shows this process.
 [[nodiscard]] std::vector<Descendant> descendants(const std::vector<Descendant>& spared = {});
 
 // True if the process has the same file as this one under this descriptor number.
-[[nodiscard]] bool shares_descriptor(int process, int descriptor);
+[[nodiscard]] bool shares_descriptor(const Descendant& process, int descriptor);
 
 }  // namespace quorate::ctl

@@ -192,7 +192,7 @@ class Supervisor {
     if (!has_exited_ || WIFSIGNALED(status) || shared_.stop_signal != 0) return false;
     const auto is_worker = [this](const Descendant& each) {
       return each.session == leader_ || (each.parent == ::getpid() && each.session != each.id &&
-                                         shares_descriptor(each.id, inherited_));
+                                         shares_descriptor(each, inherited_));
     };
     return ::kill(-leader_, 0) != 0 && errno == ESRCH &&
            std::ranges::none_of(descendants(), is_worker);

@@ -17,6 +17,7 @@ namespace quorate::ctl::v2 {
 namespace {
 
 constexpr const char* kTimeIsUp = "context deadline exceeded";
+constexpr std::chrono::seconds kProbeTime{5};  // between the probes of a wait, and for each of them
 
 // etcd's client takes every status 5xx for a missing leader.
 CallError server_error(const std::string& endpoint, const Response& response) {
@@ -157,6 +158,17 @@ Status Cluster::prepare_tls() {
   return context ? Status{} : Status{context.error()};
 }
 
+bool Cluster::is_lost(const std::string& endpoint) {
+  const auto responds = [this](const std::string& each) {
+    return ask_at(each, {.path = "/version"}, std::chrono::steady_clock::now() + kProbeTime)
+        .has_value();
+  };
+  const auto is_alternative = [&](const std::string& each) {
+    return each != endpoint && responds(each);
+  };
+  return !responds(endpoint) && std::ranges::any_of(endpoints(), is_alternative);
+}
+
 CallResult<Response> Cluster::ask_at(const std::string& endpoint, const Call& call, Instant until) {
   if (settings_.shows_calls) {
     const std::string query = call.query.empty() ? "" : '?' + call.query;
@@ -176,6 +188,14 @@ CallResult<Response> Cluster::ask_at(const std::string& endpoint, const Call& ca
   http::Client client{loop_, *server, std::move(options)};
   Arrival arrival;
   const http::Call asked = client.start(std::move(request), arrival.events());
+  // A frozen member keeps the connection open, so only a probe can tell it from a quiet key.
+  const auto has_ended = [&] { return arrival.end.has_value(); };
+  while (call.is_wait && until == Instant::max() && endpoints().size() > 1 &&
+         !loop_.run_until(has_ended, std::chrono::steady_clock::now() + kProbeTime)) {
+    if (!is_lost(endpoint) || has_ended()) continue;
+    if (call.on_index && arrival.response.status == 200) call.on_index(arrival.response.index);
+    return CallError{fmt::format("client: endpoint {} does not respond", endpoint), {}, true};
+  }
   const bool is_bounded = !call.is_wait && settings_.response_timeout.count() > 0;
   const Instant begin_until =
       is_bounded ? std::min(until, std::chrono::steady_clock::now() + settings_.response_timeout)
@@ -186,7 +206,7 @@ CallResult<Response> Cluster::ask_at(const std::string& endpoint, const Call& ca
     const auto text = fmt::format("client: endpoint {} exceeded header timeout", endpoint);
     return unsent_unless(asked.may_have_left(), {text, {}, false});
   }
-  if (!is_in_time || !loop_.run_until([&] { return arrival.end.has_value(); }, until)) {
+  if (!is_in_time || !loop_.run_until(has_ended, until)) {
     return CallError{kTimeIsUp, {}, true};
   }
   if (call.on_index && arrival.response.status == 200) call.on_index(arrival.response.index);

@@ -81,11 +81,17 @@ class Cluster {
   CallResult<Response> ask(const Call& call, Instant until, Tries tries = Tries::all_endpoints);
 
   [[nodiscard]] const std::vector<std::string>& endpoints() const { return settings_.endpoints; }
+  [[nodiscard]] bool rereads_password() const {
+    return bool{settings_.credentials.reread_password};
+  }
   void set_endpoints(std::vector<std::string> endpoints);
   // Sends the call to this endpoint only, and returns its response whatever the status.
   CallResult<Response> ask_at(const std::string& endpoint, const Call& call, Instant until);
 
  private:
+  // True if this endpoint does not respond, and another one does.
+  bool is_lost(const std::string& endpoint);
+
   EventLoop& loop_;
   ClusterSettings settings_;
   std::ostream& err_;

@@ -11,6 +11,9 @@ namespace quorate::ctl::v2 {
 namespace {
 
 constexpr std::chrono::milliseconds kPause{100};  // after a response without an event
+// A password's file may be replaced this much later than the password.
+constexpr int kRotationAttemptsMax = 30;
+constexpr std::chrono::seconds kRotationPause{1};
 
 // "100: Key not found (/nope) [1242]". A body that is not JSON comes from another kind of server.
 std::string refusal(const Response& response) {
@@ -75,24 +78,42 @@ Outcome<KeyResponse> ask(Cluster& cluster, const KeyCall& call, Cluster::Instant
 }
 
 Outcome<KeyResponse> wait_for_change(Session& session, const std::string& key, bool is_recursive,
-                                     std::uint64_t& after) {
+                                     WatchPosition& position) {
   const auto query_from = [&](std::uint64_t index) {
     return encode_form({{"recursive", is_recursive ? "true" : "false"},
                         {"wait", "true"},
                         {"waitIndex", std::to_string(index)}});
   };
   Call call = to_call({"GET", key, {}, std::nullopt, true});
-  call.query = query_from(after == 0 ? 0 : after + 1);
+  call.query = query_from(position.after == 0 ? 0 : position.after + 1);
   // A wait "from now on" may end without a change. The next one continues where it began.
   bool is_continued = false;
+  bool was_waiting = false;  // the latest attempt was accepted
+  int refusals = 0;
   call.on_index = [&](std::uint64_t index) {
-    if (after != 0 || is_continued || index == 0) return;
+    position.is_accepted = was_waiting = true;
+    refusals = 0;
+    if (position.after != 0 || is_continued || index == 0) return;
     is_continued = true;
     call.query = query_from(index + 1);
   };
+  const auto pause = [&](std::chrono::milliseconds time) {
+    session.loop().run_until([] { return false; }, std::chrono::steady_clock::now() + time);
+  };
   for (;;) {
+    was_waiting = false;
     const auto response = session.cluster().ask(call, Cluster::Instant::max());
+    if (!response && was_waiting) {  // the server cuts a wait whose password has changed
+      pause(kPause);
+      continue;
+    }
     if (!response) return failure_of(kExitServerError, response.error());
+    const bool may_be_rotated =
+        response->status == 401 && position.is_accepted && session.cluster().rereads_password();
+    if (may_be_rotated && ++refusals <= kRotationAttemptsMax) {
+      pause(kRotationPause);
+      continue;
+    }
     // The history no longer reaches back that far (error 401), so begin anew.
     if (response->status == 400 && std::exchange(is_continued, false)) {
       call.query = query_from(0);
@@ -101,10 +122,10 @@ Outcome<KeyResponse> wait_for_change(Session& session, const std::string& key, b
     auto parsed = read_response(*response);
     if (!parsed) return parsed.error();
     if (*parsed) {
-      after = (*parsed)->node.modified;
+      position.after = (*parsed)->node.modified;
       return std::move(**parsed);
     }
-    session.loop().run_until([] { return false; }, std::chrono::steady_clock::now() + kPause);
+    pause(kPause);
   }
 }
 

@@ -24,9 +24,13 @@ struct KeyCall {
 Outcome<KeyResponse> ask(Cluster& cluster, const KeyCall& call, Cluster::Instant until,
                          Cluster::Tries tries = Cluster::Tries::all_endpoints);
 
-// Waits without a time limit for the first change after index `after` (0: from now on). Then sets
-// `after` to that change's index.
+struct WatchPosition {
+  std::uint64_t after = 0;   // an index; 0 = from now on
+  bool is_accepted = false;  // a server has accepted a wait of this watch
+};
+
+// Waits without a time limit for the first change after `position`, and moves it to that change.
 Outcome<KeyResponse> wait_for_change(Session& session, const std::string& key, bool is_recursive,
-                                     std::uint64_t& after);
+                                     WatchPosition& position);
 
 }  // namespace quorate::ctl::v2

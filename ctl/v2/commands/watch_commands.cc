@@ -26,10 +26,10 @@ Outcome<> run_watch(const Request& request) {
   const auto session = Session::open(request);
   if (!session) return session.error();
   const bool is_recursive = request.options.boolean("recursive");
-  auto after = static_cast<std::uint64_t>(request.options.number("after-index"));
+  WatchPosition position{static_cast<std::uint64_t>(request.options.number("after-index"))};
   end_well_when_interrupted();
   for (;;) {
-    const auto change = wait_for_change(**session, request.words()[0], is_recursive, after);
+    const auto change = wait_for_change(**session, request.words()[0], is_recursive, position);
     if (!change) return change.error();
     if (change->node.is_directory) continue;
     if (is_recursive) request.out() << '[' << change->action << "] " << change->node.key << '\n';
@@ -53,12 +53,12 @@ Outcome<> run_exec_watch(const Request& request) {
   if (words.command.empty()) return marked_failure(kExitError, "key and command to exec required");
   const auto session = Session::open(request);
   if (!session) return session.error();
-  auto after = static_cast<std::uint64_t>(request.options.number("after-index"));
+  WatchPosition position{static_cast<std::uint64_t>(request.options.number("after-index"))};
   end_well_when_interrupted();
   std::vector<std::unique_ptr<Child>> children;  // they run side by side
   for (;;) {
     const auto change =
-        wait_for_change(**session, words.key, request.options.boolean("recursive"), after);
+        wait_for_change(**session, words.key, request.options.boolean("recursive"), position);
     if (!change) return change.error();
     if (change->node.is_directory) {
       request.err() << "Ignored dir " << change->node.key << " change\n";

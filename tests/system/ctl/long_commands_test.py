@@ -2,14 +2,16 @@
 
 import json
 import os
+import re
 import shutil
 import signal
 import ssl
 from pathlib import Path
 
-from lock_case import Background, LockCase, ResponseLosingRelay
+from lock_case import LOST, Background, LockCase, ResponseLosingRelay
 from support.cases.member_case import main
 from support.certificates import issue, make_ca
+from support.clients.v2_client import ask, statistics
 from support.cluster import form, leader_of, start_all
 from support.ctl import endpoints, run_ctl
 from support.etcd import needs_etcd
@@ -250,6 +252,73 @@ class OfQuorate(LostMember, LongCase):
             holder.expect(0)
             start(f"orphaned{number}").process.kill()
             wait_for("the job is gone", lambda: not self.is_any_job_running())
+
+    def test_a_lost_lock_ends_the_whole_job_under_the_proc_of_an_outer_namespace(self):
+        if not can_unshare("--pid"):
+            self.skipTest("no PID namespaces")
+        at = endpoints(self.single())
+        words = [self.quoratectl, at, "lock", "job", "--ttl=600", *self.job_words("job")]
+        program, self.quoratectl = self.quoratectl, "unshare"
+        holder = Background(self, "job", "--pid", "--fork", "--kill-child", *words).await_start()
+        self.quoratectl = program
+        self.ctl(at, "del", "job/", "--prefix")
+        holder.expect(LOST)
+        self.assertFalse(self.is_any_job_running())
+
+
+class OfV2(LongCase):
+    def start_watches(self, *flags):
+        """--debug shows their requests."""
+        self.watches = [
+            Background(self, "watch", "--v2", "--debug", *flags, "watch", "-f", "/key"),
+            Background(self, "exec", "--v2", "--debug", *flags, "exec-watch", "/key", "--",
+                       "printenv", "ETCD_WATCH_VALUE")]
+
+    def await_waits(self, member):
+        wait_for("both wait", lambda: statistics(member)["watchers"] == len(self.watches))
+
+    def check_printed(self, *values):
+        for watch in self.watches:
+            for value in values:  # the commands of exec-watch run side by side
+                watch.await_text(f"{value}\n")
+            self.assertCountEqual(re.findall(r"value\d", watch.said()), values)
+
+    def test_a_new_password(self):
+        server = self.single("--enable-v2", "--bcrypt-cost=4")
+        root = ["--v2", endpoints(server), "--username=root:pw"]
+        for line in ("user add root:pw", "user add ann:old", "user grant ann --roles=root",
+                     "auth enable"):
+            self.ctl(*root[:2], *line.split())
+        self.ctl(*root, "role", "revoke", "guest", "--readwrite", "--path=/*")
+        self.replace("password", "old\n")
+        login = [endpoints(server), "--username=ann", f"--password-file={self.path('password')}"]
+        self.start_watches(*login)
+        values = []
+        for password in ("second", "third"):
+            self.await_waits(server)
+            asked = [watch.said().count("wait=true") for watch in self.watches]
+            run_ctl(*root, "user", "passwd", "ann", input=f"{password}\n", status=0)
+            for _ in range(2):
+                values.append(f"value{len(values)}")
+                self.ctl(*root, "set", "/key", values[-1])
+            wait_for("both are refused", lambda: all(
+                watch.said().count("wait=true") >= before + 2
+                for watch, before in zip(self.watches, asked)))
+            self.replace("password", f"{password}\n")
+            self.check_printed(*values)
+        self.replace("password", "wrong\n")
+        self.ctl("--v2", *login, "watch", "/key", status=4)
+
+    def test_a_frozen_member(self):
+        members = self.cluster("abc", "--enable-v2")
+        leader = leader_of(members)
+        frozen = next(each for each in members if each is not leader)
+        self.start_watches("--no-sync", endpoints(frozen, leader))
+        self.await_waits(frozen)
+        with paused(frozen.process):
+            for value in ("value1", "value2"):
+                ask(leader, "PUT", "/key", value=value)
+            self.check_printed("value1", "value2")
 
 
 @needs_etcd

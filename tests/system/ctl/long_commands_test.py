@@ -72,7 +72,10 @@ class LongCase(LockCase):
         put = json.loads(self.admin("put", "app/data/key", value, "-w", "json"))
         for name in ("listen", "watch", "resume"):
             self.running[name].await_text(value)
-        self.running["settle"].await_text(f"{put['header']['revision']}\n")
+        # After a reconnection, the command gets the newest revision, which may be the mirror's.
+        wait_for("the settled command has run", lambda: any(
+            word.isdigit() and int(word) >= put["header"]["revision"]
+            for word in self.running["settle"].said().splitlines()))
         wait_for("the mirror has the change", lambda: value in self.admin("get", "app/copy/key"))
 
     def end_commands(self, names):

@@ -181,9 +181,17 @@ TEST_CASE_FIXTURE(VacuumFixture, "a repack that frees little ends at an obstacle
   CHECK(vacuum.repack_obstacle().empty());
 }
 
-TEST_CASE_FIXTURE(VacuumFixture, "a requested repack that a compaction cancels begins again once") {
+TEST_CASE_FIXTURE(VacuumFixture, "a compaction waits for the due repack that it would spoil") {
   write_rows(file.writer(), 4001, 10'000, 2, std::string(200, 'v'));
   for (std::int64_t row = 4001; row < 14'000; row += 20) drop(row, row + 9);
+  begin_copy();
+  vacuum.note_compaction(set_of(3001, 3500));
+  while (has_copy()) REQUIRE(*vacuum.step() == Next::step);
+  CHECK(is_replaced());
+  CHECK(vacuum.take_turn().slice == scheduling::Slice::compact);
+}
+
+TEST_CASE_FIXTURE(VacuumFixture, "a requested repack that a compaction cancels begins again once") {
   begin_copy();
   vacuum.compact(3001, 3500);
   CHECK_FALSE(has_copy());

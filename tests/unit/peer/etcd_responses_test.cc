@@ -44,7 +44,7 @@ TEST_CASE("refusals are the same as etcd's") {
 
   LocalLoop loop;
   const MemberId id = membership::initial_member_id({*Url::parse(etcd_url)}, "etcd-cluster");
-  Town town{{id.value()}};
+  Town town{{id.value(), 0x99}};  // a single server refuses more than etcd
   town.cluster = membership::cluster_id({id});
   PeerHost host{loop, town, id, {}, {}, "3.4.23"};
   const std::string our_url = "http://127.0.0.1:" + town.ports.at(id);

@@ -304,11 +304,13 @@ TEST_CASE("a change whose caller goes during the roll call is not made") {
 }
 
 TEST_CASE_FIXTURE(LeaderOfThree, "the leader checks an etcd's change against the one before it") {
-  forward_addition(4);
-  wait_for_roll_calls();
-  REQUIRE(member.replica->state().members().size() == 4);
+  for (const std::uint64_t id : {4, 5}) {
+    forward_addition(id);
+    wait_for_roll_calls();
+    REQUIRE(member.replica->state().members().size() == id);
+  }
   const Index last = member.replica->node().last_index();
-  forward_addition(5);
+  forward_addition(6);  // three running voters are no majority of six
   wait_for_roll_calls();
   CHECK(member.replica->node().last_index() == last);
 }

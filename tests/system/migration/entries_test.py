@@ -131,9 +131,9 @@ class Entries(SnapshotCase):
             member.client.call("Auth/UserChangePassword", changed)
         self.enable_auth()
         is_taken = self.logs_in(b"added by etcd", b"")
-        self.assertEqual(is_taken, [True, True])
+        self.assertEqual(is_taken, [True, False])  # only etcd takes an empty password
         self.assertEqual(self.logs_in(b"added by ours", b""), is_taken)
-        self.assertEqual(self.logs_in(b"changed by etcd", b""), [MINOR == 4] * 2)
+        self.assertEqual(self.logs_in(b"changed by etcd", b""), [MINOR == 4, False])
         self.assertEqual(self.logs_in(b"changed by ours", b""), [False, False])
         self.assertEqual(self.logs_in(b"changed by ours", b"old"), [False, False])
         self.check_same_auth_revision()

@@ -41,8 +41,9 @@ ctl_dep = declare_dependency(
 )
 
 # Loading shared libraries takes most of a short command's time, so the build of scripts/run links
-# the archives that exist. glibc and OpenSSL stay shared. A package keeps all shared libraries, for
-# the distribution's security updates. Archives of later protobufs need other libraries.
+# the archives that exist. glibc and OpenSSL stay shared, and so does SQLite, so that a restore
+# has the server's version. A package keeps all shared libraries, for the distribution's security
+# updates. Archives of later protobufs need other libraries.
 ctl_link_args = []
 ctl_archives = []
 if saves_compile_time and protobuf_dep.version().version_compare('<3.22')
@@ -50,7 +51,7 @@ if saves_compile_time and protobuf_dep.version().version_compare('<3.22')
   foreach name : [
     'protobuf', 'absl_strings', 'absl_strings_internal', 'absl_time', 'absl_time_zone',
     'absl_int128', 'absl_throw_delegate', 'absl_raw_logging_internal', 'absl_base',
-    'absl_spinlock_wait', 'crypt', 'nghttp2', 'sqlite3', 'utf8proc', 'yaml', 'z', 'zstd',
+    'absl_spinlock_wait', 'crypt', 'nghttp2', 'utf8proc', 'yaml', 'z', 'zstd',
   ]
     archive = protobuf_dep.get_variable('libdir', default_value : '') / 'lib' + name + '.a'
     ctl_link_args += import('fs').is_file(archive) ? [archive] : []

@@ -110,7 +110,7 @@ class LargeStore(MemberCase):
             self.skipTest("this build links its libraries dynamically")
         loaded = subprocess.run(["ldd", CTL], capture_output=True, text=True, check=True).stdout
         self.assertIn("libssl", loaded)
-        self.assertNotRegex(loaded, r"libstdc\+\+|libfmt|libabsl|libprotobuf|libsqlite")
+        self.assertNotRegex(loaded, r"libstdc\+\+|libfmt|libabsl|libprotobuf")
 
 
 if __name__ == "__main__":

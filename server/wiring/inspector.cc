@@ -150,7 +150,7 @@ std::map<std::string, bool> Inspector::open_peer_port() const {
   const auto is_closed = [&](const Url& url) {
     return membership::is_local(url) || (url.is_tls() && config.peer_tls.demands_certificate());
   };
-  if (std::ranges::all_of(config.listen.peer_urls, is_closed)) return {};
+  if (std::ranges::all_of(config.listen.peer_urls, is_closed)) return {{"authentication", false}};
   replica::Replica& replica = cluster_.replica();
   std::map<std::string, bool> despite;
   despite["authentication"] =

@@ -104,6 +104,7 @@ class Jobs:
             _, status, usage = os.wait4(process.pid, 0)
         if status != 0:
             raise Failure(f"{' '.join(line)} failed")
+        # The peak includes the time before exec, so it is at least the size of this process.
         self.command_megabytes = usage.ru_maxrss * 1024 / 1e6
 
     def run(self, name: str, *words: str) -> Iterator[Sample]:

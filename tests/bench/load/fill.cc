@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdio>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -47,10 +48,13 @@ void fill_keys(const Options& options) {
   Rng rng{options.seed};
   const auto request = [&](std::uint64_t number) {
     std::vector<std::string> puts;
+    std::set<std::uint64_t> drawn;
     const std::uint64_t first = number * options.ops;
     for (std::uint64_t i = first; i < std::min(first + options.ops, count); ++i) {
       std::uint64_t key = options.random_order ? scattered(i, options.keys) : i % options.keys;
-      if (options.seed != 0) key = rng.below(options.keys);
+      // A transaction must not put a key twice.
+      while (options.seed != 0 && !drawn.insert(key = rng.below(options.keys)).second) {
+      }
       puts.push_back(put_request(padded(key, kFillKeyBytes), values.at(i)));
     }
     return options.ops == 1 ? puts.front() : txn_of(puts);

@@ -11,6 +11,7 @@
 #include <deque>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "common/rng.h"
 #include "server/replica/space/recent_puts.h"

@@ -28,6 +28,12 @@ bool has_worthwhile_gaps(const replica::BackendSize& size) {
   return is_repack_worthwhile(size.used_bytes, size.gap_bytes);
 }
 
+// A member's own writers wait at its quota, but other members' writers do not. So the rows of a
+// member that lags grow for as long as its compactions wait.
+bool have_rows_passed(std::int64_t quota_bytes, const replica::BackendSize& size) {
+  return quota_bytes >= 0 && size.used_bytes - size.gap_bytes - quota_bytes > quota_bytes / 50;
+}
+
 // The part of the file that the next complete checkpoint cuts off.
 std::int64_t held_bytes(const Turn& facts) {
   return std::max<std::int64_t>(facts.file_bytes - facts.size.allocated_bytes, 0);
@@ -134,7 +140,8 @@ void Scheduler::on(const Turn& facts) {
   if (queued_ && !request_) begin_request(facts);
   review(facts);
   if (delays_compactions()) {
-    if (!is_disk_low_ && try_copy(facts, Purpose::repack) == Obstacle::none) {
+    const bool is_short = is_disk_low_ || have_rows_passed(quota_bytes_, facts.size);
+    if (!is_short && try_copy(facts, Purpose::repack) == Obstacle::none) {
       added_rows_ = 0;  // or the compaction would begin with a very long slice
       return;
     }

@@ -10,8 +10,8 @@
 //      changes no row, so a copy can go on afterwards.
 //
 // A compaction that would spoil the copy of a due repack is the exception. It waits while that copy
-// advances, or scattered updates would let no repack finish. An obstacle, a low disk or a request
-// ends the wait, and the copy is discarded.
+// advances, or scattered updates would let no repack finish. An obstacle, a low disk, rows beyond
+// the quota or a request ends the wait, and the copy is discarded.
 //
 // The copy:
 //

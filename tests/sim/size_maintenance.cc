@@ -387,7 +387,8 @@ class Member {
     if (actions.discards_copy) copy_.reset();
     if (!copy_ && std::exchange(delayed_since_, std::nullopt)) {
       const bool has_reason = !std::holds_alternative<Turn>(event) || has_obstacle() ||
-                              was_disk_low_ || lacks_space_for_copy() || !requests_.empty();
+                              was_disk_low_ || (quota_bytes_ >= 0 && file_.rows() > quota_bytes_) ||
+                              lacks_space_for_copy() || !requests_.empty();
       require(has_reason, "a repack that delays a compaction is discarded without a reason");
     }
     wants_turn_ = wants_turn_ || actions.wants_turn;
@@ -437,7 +438,8 @@ class Member {
   Time now_;
   int steps_ = 0;
 
-  Scheduler scheduler_{now_, rng_.chance(1, 2) ? -1 : disk_bytes_ / 2};
+  std::int64_t quota_bytes_ = rng_.chance(1, 2) ? -1 : disk_bytes_ / 2;
+  Scheduler scheduler_{now_, quota_bytes_};
   bool wants_turn_ = false;
   bool had_gaps_ = false;  // worthwhile ones, since the repack became due
   bool was_disk_low_ = false;

@@ -26,8 +26,9 @@ enum class Next : std::uint8_t { step, wait, done };
 // Takes the place of the writer thread.
 class DrivenVacuum : public Vacuum {
  public:
-  explicit DrivenVacuum(BackendFile& file, std::chrono::hours grace_period = {})
-      : Vacuum{file, Log{}, {}, -1, grace_period}, writer_file_{file} {}
+  explicit DrivenVacuum(BackendFile& file, std::chrono::hours grace_period = {},
+                        std::int64_t quota_bytes = -1)
+      : Vacuum{file, Log{}, {}, quota_bytes, grace_period}, writer_file_{file} {}
 
   void begin_request() { request(++requests_); }
   void begin_automatic() {
@@ -189,6 +190,18 @@ TEST_CASE_FIXTURE(VacuumFixture, "a compaction waits for the due repack that it 
   while (has_copy()) REQUIRE(*vacuum.step() == Next::step);
   CHECK(is_replaced());
   CHECK(vacuum.take_turn().slice == scheduling::Slice::compact);
+}
+
+TEST_CASE_FIXTURE(VacuumFixture,
+                  "no compaction waits for a repack once the rows exceed the quota") {
+  write_rows(file.writer(), 4001, 10'000, 2, std::string(200, 'v'));
+  for (std::int64_t row = 4001; row < 14'000; row += 20) drop(row, row + 9);
+  DrivenVacuum lagging{file, {}, 5'000'000};
+  lagging.begin_request();
+  REQUIRE(*lagging.step() == Next::step);
+  REQUIRE(has_copy());
+  lagging.compact(3001, 3500);
+  CHECK_FALSE(has_copy());
 }
 
 TEST_CASE_FIXTURE(VacuumFixture, "a requested repack that a compaction cancels begins again once") {

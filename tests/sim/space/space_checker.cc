@@ -1,7 +1,9 @@
 #include "tests/sim/space/space_checker.h"
 
 #include <algorithm>
+#include <string>
 #include <string_view>
+#include <utility>
 
 #include "tests/sim/failure.h"
 #include "tests/sim/space/space_clients.h"
@@ -23,6 +25,15 @@ constexpr seconds kDisarmTimeMax{35};
 
 std::int64_t without_slack(std::int64_t bytes) {
   return bytes / 100 * (100 - kSlackPercent);
+}
+
+std::int64_t live_index_bytes(const Model& model) {
+  constexpr std::size_t kEntryBytes = 64;
+  std::size_t bytes = 0;
+  for (const std::string& key : model.live_keys("", "\xff", std::string::npos)) {
+    bytes += key.size() + kEntryBytes;
+  }
+  return static_cast<std::int64_t>(bytes);
 }
 
 std::size_t place_of(Limit limit) {
@@ -72,6 +83,12 @@ void SpaceChecker::stepped() {
 
 void SpaceChecker::note_disk_limit() {
   const std::int64_t bytes = member_->space().measured_limit_bytes();
+  // A member that has crashed applies some puts again, and they take its disk's space only then.
+  if (revision() < std::exchange(noted_revision_, revision())) {
+    for (DiskLimit& each : disk_limits_) {
+      if (each.end != kNone) each.end = std::min(each.end, noted_revision_);
+    }
+  }
   if (!disk_limits_.empty()) {
     if (disk_limits_.back().bytes == bytes) return;
     disk_limits_.back().end = revision();
@@ -184,7 +201,10 @@ void SpaceChecker::defragment() {
 
 bool SpaceChecker::is_settled() const {
   if (!member_->is_up()) return true;
-  const bool has_memory = is_exempt() || member_->replica().quota().use().memory.free_bytes() > 0;
+  const replica::LimitUse memory = member_->replica().quota().use().memory;
+  // No write is refused for memory, so the live keys alone may need more than the budget.
+  const bool has_memory = is_exempt() || memory.free_bytes() > 0 ||
+                          live_index_bytes(model_) >= without_slack(memory.limit_bytes);
   return has_memory && member_->space().marker() == Marker::absent;
 }
 

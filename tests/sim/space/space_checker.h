@@ -89,6 +89,7 @@ class SpaceChecker final : public LogSink {
   Period earlier_;
   Period current_;
   std::vector<DiskLimit> disk_limits_;
+  std::int64_t noted_revision_ = 0;
   replica::Limit limit_ = replica::Limit::quota;  // the cause of the next compaction
   std::optional<Time> last_full_;
   Time alarm_needed_{};  // the last time at which the member had a reason to keep an alarm

@@ -95,6 +95,11 @@ void SpaceScenario::demand(ReplicaMember& leader) {
   for (const MemberId id : alarmed) {
     if (checker(id).is_exempt()) clients_.compact_and_disarm(leader, id);
   }
+  // A full disk refuses puts without an alarm. Under an exception, only the operator compacts.
+  const bool is_disk_full = leader.replica().quota().use().disk.free_bytes() < 0;
+  if (is_disk_full && checker(leader.id()).is_exempt() && model_.compacted() < model_.revision()) {
+    clients_.compact_and_disarm(leader, leader.id());
+  }
   if (alarmed.empty() || clients_.has_loaded_data()) clients_.demand(leader);
 }
 

@@ -44,12 +44,12 @@ void check_setup(const MemberState& member, std::vector<Finding>& findings) {
   const std::string name = shown(member.name);
   check_peer_port(member, findings);
   const auto version = parse_version_number<unsigned>(member.version);
-  if (member.is_quorate && version && version->major == 0 && version->minor < 9) {
+  if (member.is_quorate && version && version->major == 0 && version->minor < 10) {
     findings.push_back(
         {Health::warning, "old-release",
-         fmt::format("{} runs Quorate {}, a release before 0.9.", name, shown(member.version)),
-         "Upgrade it. A rolling upgrade must pass through 0.9. Or stop all members, and start all "
-         "with the new release."});
+         fmt::format("{} runs Quorate {}, a release before 0.10.", name, shown(member.version)),
+         "Upgrade it. A rolling upgrade must pass through 0.10. Or stop all members, and start "
+         "all with the new release."});
   }
   if (member.has_moved_data) {
     findings.push_back(

@@ -69,7 +69,7 @@ struct Position {
   bool is_serving = false;       // it has passed its own check, and serves clients
   Term leads{};                  // its term if it is the leader, otherwise 0
   Index last{};                  // the last index of its log
-  std::int64_t quota_bytes = 0;  // 0: a release before 0.9 does not tell; negative: none
+  std::int64_t quota_bytes = 0;  // negative: none
   std::int64_t data_bytes = 0;   // that count towards this quota
 };
 // An error means that the member does not respond. An empty optional means that it responds, but

@@ -48,11 +48,8 @@ class RegisterClient(Client):
 
     def _compare(self, connection: Connection, key: str, if_revision: int) -> None:
         """A transaction without requests asks whether the key is still unchanged."""
-        floor, life = self.checks.history.floor, connection.machine.life
+        floor = self.checks.history.floor
         response = connection.call("KV/Txn", {"compare": [unchanged(key, if_revision)]})
-        if not (life and life is connection.machine.life
-                and life.program == self._deployment.server):
-            floor = 0  # a member of 0.9.0 may have responded, from stale data
         self.checks.registers.compare(str(connection), key, floor, response["header"]["revision"],
                                       if_revision, response.get("succeeded", False))
 

@@ -23,6 +23,7 @@ import cost_rows
 import defrag_rows
 import detail
 import figures_pages
+import job_rows
 import machine
 import overload_rows
 import pod_rows
@@ -36,7 +37,7 @@ from servers import Contender, Failure
 
 BUILT_CLIENT = "ctl/quoratectl"  # in a build directory
 # These run only with --only.
-LONG_SECTIONS = (*detail.huge_store.SECTIONS, *detail.operator_jobs.SECTIONS,
+LONG_SECTIONS = (*detail.huge_store.SECTIONS, *job_rows.SECTIONS, *job_rows.CLUSTER_SECTIONS,
                  cost_rows.CADENCE_SECTION, size_rows.LARGEST.section)
 EXAMPLES = """examples:
   scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 45 minutes
@@ -46,7 +47,7 @@ EXAMPLES = """examples:
   scripts/bench --only "v2 on" --write          measure and publish v2, with an etcd before 3.6
   scripts/bench --costs                         CPU time, disk writes and zones: 23 minutes
   scripts/bench --only cadence                  the costs with a compaction every 5 min: 20 minutes
-  scripts/bench --only "store of 8 GB"          an operator's jobs; also "10 million keys"
+  scripts/bench --only "store of"               an operator's jobs, on stores of up to 8 GB
   scripts/bench --only "puts, 300" --quick      a first look at some rows
   scripts/bench --baseline /tmp/quorate-before  did a change cost speed? two minutes
   scripts/bench --long-run --help               an hour of Kubernetes' load, with verdicts
@@ -147,7 +148,7 @@ def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
     usual = (cluster_rows.SCENARIOS + overload_rows.SCENARIOS + server_rows.SCENARIOS
              + pod_rows.SCENARIOS + command_rows.SCENARIOS + cost_rows.SCENARIOS
              + zone_rows.SCENARIOS + detail.SCENARIOS + defrag_rows.SCENARIOS
-             + size_rows.SCENARIOS + [size_rows.LARGEST])
+             + size_rows.SCENARIOS + [size_rows.LARGEST] + job_rows.SCENARIOS)
     for scenario in size_rows.SCENARIOS if options.sizes else usual:
         if options.only:
             steps = [step for step in scenario.steps

@@ -1,6 +1,7 @@
 """Shows results as Markdown, and writes them into the pages. docs/performance.md has the tables of
-one run under one caption, and README.md quotes a few of its rows. Two tables have runs and captions
-of their own: v2 needs an older etcd, and Kubernetes' cadence takes long."""
+one run under one caption, and README.md quotes a few of its rows. Three tables have runs and
+captions of their own: v2 needs an older etcd, and Kubernetes' cadence and the operator's jobs take
+long."""
 
 import dataclasses
 import re
@@ -10,6 +11,8 @@ import cluster_rows
 import command_rows
 import cost_rows
 import defrag_rows
+import job_page
+import job_rows
 import server_rows
 import size_page
 import size_rows
@@ -28,8 +31,9 @@ SIZE_SECTIONS = tuple(each.section for each in size_rows.SCENARIOS)
 # The other sections stand between the markers "figures".
 OWN_MARKERS = {**dict.fromkeys(COST_SECTIONS, "costs"), **dict.fromkeys(SIZE_SECTIONS, "sizes"),
                defrag_rows.SECTION: "defrag", server_rows.V2_SECTION: "v2",
-               command_rows.SECTION: "commands", cost_rows.CADENCE_SECTION: "cadence"}
-OWN_RUNS = (server_rows.V2_SECTION, cost_rows.CADENCE_SECTION)
+               command_rows.SECTION: "commands", cost_rows.CADENCE_SECTION: "cadence",
+               **dict.fromkeys(job_rows.SECTIONS, "jobs")}
+OWN_RUNS = (server_rows.V2_SECTION, cost_rows.CADENCE_SECTION, *job_rows.SECTIONS)
 # A clear loss, in a table with a verdict or in the table of sizes.
 LOSS = re.compile(r" worse \||\(0\.\d×\)")
 
@@ -144,7 +148,7 @@ def parts_of(results: Results) -> dict[str, Results]:
 
 def write(results: Results) -> None:
     for name, part in parts_of(results).items():
-        text = tables_of(part)
+        text = with_footnotes(job_page.table_of(part)) if name == "jobs" else tables_of(part)
         if name == "figures":
             replace_between_markers(ALL, "caption", caption_of(results) + "\n")
             CHART.write_text(chart_of(part), encoding="utf-8")

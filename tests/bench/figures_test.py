@@ -9,6 +9,7 @@ from xml.etree import ElementTree
 import cluster_rows
 import command_rows
 import cost_rows
+import job_page
 import size_page
 from chart import PLOT_LEFT, PLOT_RIGHT, WIDTH, chart_of
 from figures_pages import (HEADLINES, LOSS, caption_of, headlines, parts_of, readme_figures,
@@ -94,6 +95,17 @@ class Reports(unittest.TestCase):
         results = dataclasses.replace(add(empty(), "puts", "/s", [1], [2]), others_share=0.4)
         for text in (report_of(results), readme_of(results), chart_of(results)):
             self.assertIn("The machine was loaded", text)
+
+    def test_the_table_of_jobs_has_each_time_and_each_wait_of_a_put(self):
+        results = empty()
+        for name, unit, etcd, quorate in (("save", "s", [9], [3]),
+                                          ("save, CPU time of the members", "s", [7], [7]),
+                                          ("save, longest wait of a put", "ms", [500], [20]),
+                                          ("start", "s", [], [1])):
+            add(results, name, unit, etcd, quorate, section="store of 8 GB")
+        self.assertEqual(job_page.table_of(parts_of(results)["jobs"]).splitlines(), [
+            "| job | 8 GB: s | put, ms |", "|---|---:|---:|",
+            "| save | 3.00 (9.00) | 20.0 (500) |", "| start | 1.00 |  |"])
 
     def test_a_report_marks_a_quick_run(self):
         self.assertIn("quick run", report_of(dataclasses.replace(empty(), is_quick=True)))

@@ -6,8 +6,8 @@ from kv_steps import SMALL, Store
 from results import Sample
 from scenario import Bench, Scenario, Step
 
-from . import (audit, auth, everyday, failover, huge_store, keys, large_store, leases,
-               operator_jobs, stalls, threads, v2, watches)
+from . import (audit, auth, everyday, failover, huge_store, keys, large_store, leases, stalls,
+               threads, v2, watches)
 
 
 def alone(name: str, measure: Callable[[Bench], Iterable[Sample]], store: Store | None = None,
@@ -42,7 +42,6 @@ SCENARIOS = [
              is_published=False, is_compared=False),
     Scenario(huge_store.CLUSTER_SECTION, 3, [huge_store.MEMBER_START], repetitions=1,
              is_published=False, is_compared=False),
-    *operator_jobs.SCENARIOS,
     *threads.SCENARIOS,
     Scenario("details", 1, [Step("stalls, keys", stalls.measure_keys)], repetitions=1,
              is_published=False, is_compared=False),

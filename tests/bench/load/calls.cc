@@ -35,7 +35,10 @@ void Calls::on_message(Pipe& /*pipe*/, StreamNumber /*stream*/, std::string_view
 }
 
 void Calls::on_end(Pipe& pipe, StreamNumber stream) {
-  if (responses_ < ++done_) give_up(load_.method + " was refused");
+  if (responses_ + failed_ < ++done_) {
+    if (!load_.may_fail) give_up(load_.method + " was refused");
+    ++failed_;
+  }
   if (load_.on_done) load_.on_done(numbers_.extract({&pipe, stream}).mapped());
   if (begun_ < limit_) {
     begin(pipe);

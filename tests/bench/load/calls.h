@@ -25,6 +25,7 @@ struct CallLoad {
   std::function<bool(std::string_view)> check{};
   // Called when the n-th call has succeeded.
   std::function<void(std::uint64_t)> on_done{};
+  bool may_fail = false;  // otherwise a call without a response ends the process
 };
 
 class Calls final : public Listener {
@@ -37,6 +38,7 @@ class Calls final : public Listener {
   void stop() { set_limit(begun_); }
 
   [[nodiscard]] std::uint64_t done() const { return done_; }
+  [[nodiscard]] std::uint64_t failed() const { return failed_; }
   [[nodiscard]] bool is_idle() const { return done_ == begun_; }
 
   void on_message(Pipe& pipe, StreamNumber stream, std::string_view message) override;
@@ -52,6 +54,7 @@ class Calls final : public Listener {
   std::uint64_t begun_ = 0;
   std::uint64_t done_ = 0;
   std::uint64_t responses_ = 0;
+  std::uint64_t failed_ = 0;
 };
 
 }  // namespace quorate::bench

@@ -30,8 +30,9 @@ struct Options {
   std::size_t connections = 10;
   std::size_t streams = 100;
   bool random_order = false;
-  std::uint64_t seed = 0;  // not 0: draws the keys at random, so that some repeat
-  double rate = 0;         // puts a second; 0: unlimited
+  // Not 0: only overwrites. It draws the keys at random, and counts the requests that fail.
+  std::uint64_t seed = 0;
+  double rate = 0;  // puts a second; 0: unlimited
   std::string token;
 };
 
@@ -44,7 +45,7 @@ grpc::ChannelOptions channel_options(const Options& options) {
 void fill_keys(const Options& options) {
   if (options.ops == 0 || options.ops > options.keys) give_up("--ops must be 1 to --keys");
   const Values values{options.value_bytes};
-  const std::uint64_t count = options.keys + options.overwrites;
+  const std::uint64_t count = (options.seed == 0 ? options.keys : 0) + options.overwrites;
   Rng rng{options.seed};
   const auto request = [&](std::uint64_t number) {
     std::vector<std::string> puts;
@@ -62,8 +63,12 @@ void fill_keys(const Options& options) {
   Loop loop;
   Calls calls{loop,
               options.endpoint,
-              {std::string{options.ops == 1 ? kPutMethod : kTxnMethod}, request, options.token,
-               options.connections, options.streams}};
+              {.method = std::string{options.ops == 1 ? kPutMethod : kTxnMethod},
+               .request = request,
+               .token = options.token,
+               .connections = options.connections,
+               .streams = options.streams,
+               .may_fail = options.seed != 0}};
   const std::uint64_t requests = (count + options.ops - 1) / options.ops;
   const auto begin = Steady::now();
   for (std::uint64_t due = 0; options.rate > 0 && due < requests;) {
@@ -73,8 +78,10 @@ void fill_keys(const Options& options) {
   }
   calls.set_limit(requests);
   loop.run_until([&] { return calls.done() == requests; });
-  std::printf("per_second=%.0f all=%llu\n", static_cast<double>(count) / seconds_since(begin),
-              static_cast<unsigned long long>(count));
+  std::printf("per_second=%.0f all=%llu failed=%llu\n",
+              static_cast<double>(count) / seconds_since(begin),
+              static_cast<unsigned long long>(count),
+              static_cast<unsigned long long>(calls.failed()));
 }
 
 // Reads every key in one range. The response is not parsed, so that parsing is not measured.
@@ -110,7 +117,7 @@ void add_fill(CLI::App& app, Run& run) {
   fill->add_option("--connections", options->connections)->capture_default_str();
   fill->add_option("--streams", options->streams, "of each connection")->capture_default_str();
   fill->add_flag("--random-order", options->random_order);
-  fill->add_option("--seed", options->seed, "draw the keys at random");
+  fill->add_option("--seed", options->seed, "only overwrite, and draw the keys at random");
   fill->add_option("--rate", options->rate, "puts a second");
   fill->add_option("--token", options->token);
   const auto add = [&run, options](CLI::App* command, auto job) {

@@ -9,17 +9,16 @@ import subprocess
 import threading
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from command_rows import restore_seconds
+from detail.huge_store import add_learner, compact
 from kv_steps import Store
 from results import Sample
-from scenario import Bench, Scenario, Step
+from scenario import Bench, Outcome, Scenario, Step
 from servers import TIMEOUT, Failure
 from support.encoding import key_value
-
-from .huge_store import add_learner, compact
 
 STORES = {
     "1 million keys": Store(1_000_000, 100, puts_per_txn=125),
@@ -27,9 +26,12 @@ STORES = {
     "0.8 GB": Store(53_000, 15_000, puts_per_txn=20),
     "8 GB": Store(530_000, 15_000, puts_per_txn=20),
 }
-SECTIONS = tuple(f"{kind} of {size}" for kind in ("store", "cluster") for size in STORES)
+SECTIONS = tuple(f"store of {size}" for size in STORES)
+CLUSTER_SECTIONS = tuple(f"cluster of {size}" for size in STORES)
+WAIT = "longest wait of a put"
 PAUSE_SECONDS = 0.05
 QUOTA_SHARE = 0.7
+REWRITTEN_SHARE = 0.6  # of the number of keys; enough for several compactions
 
 
 def key(number: int) -> str:
@@ -94,7 +96,7 @@ class Jobs:
             yield Sample(f"{name}, peak memory of the command", self.command_megabytes, "MB")
         yield Sample(f"{name}, bytes written", (cluster.device_bytes() - written) / 1e6, "MB")
         yield Sample(f"{name}, largest file", max(files) / 1e6, "MB")
-        yield Sample(f"{name}, longest wait of a put", max(waits) * 1e3, "ms")
+        yield Sample(f"{name}, {WAIT}", max(waits) * 1e3, "ms")
 
     def command(self, *words: str) -> None:
         cluster = self.bench.cluster
@@ -118,12 +120,10 @@ class Jobs:
     def is_etcd(self) -> bool:
         return self.bench.cluster.contender.name == "etcd"
 
-    def write_all(self, *flags: str) -> float:
-        """Returns the puts a second."""
+    def fill(self, store: Store, *flags: str) -> Outcome:
         return self.bench.load(
-            "fill", *self.store.flags(self.bench), f"--ops={self.store.puts_per_txn}",
-            "--connections=2", "--streams=2", *flags,
-            members=[self.bench.cluster.leader()])["per_second"]
+            "fill", *store.flags(self.bench), f"--ops={store.puts_per_txn}",
+            "--connections=2", "--streams=2", *flags, members=[self.bench.cluster.leader()])
 
     def read(self) -> Iterator[Sample]:
         yield Sample("start", self.bench.cluster.restart(), "s")
@@ -150,7 +150,7 @@ class Jobs:
         half = [key(0), key(self.keys // 2)]
         yield from self.run("delete half", "del", *half, *([] if self.is_etcd else ["--range"]))
         if self.is_etcd:
-            self.write_all()
+            self.fill(replace(self.store, keys=self.store.keys // 2))
         else:
             yield from self.run("undo", "undo", f"--to-revision={revision}", "--yes", "--range",
                                 *half)
@@ -166,22 +166,29 @@ class Jobs:
         quota = round(live_bytes / QUOTA_SHARE)
         cluster.restart(f"--quota-backend-bytes={quota}", "--auto-compaction-mode=size")
         yield Sample("quota of the rewriting", quota / 1e6, "MB")
-        rates: list[float] = []
-        yield from self.observed("rewrite", lambda: rates.append(self.write_all("--seed=1")))
-        yield from self.observed("rewrite at half the rate",
-                                 lambda: self.write_all("--seed=2", f"--rate={rates[0] / 2}"))
+        outcomes: list[Outcome] = []
+
+        def overwrite(name: str, *flags: str) -> Iterator[Sample]:
+            puts = f"--overwrites={round(self.keys * REWRITTEN_SHARE)}"
+            yield from self.observed(
+                name, lambda: outcomes.append(self.fill(self.store, puts, *flags)))
+            yield Sample(f"{name}, failed transactions", outcomes[-1]["failed"], "count")
+
+        yield from overwrite("rewrite", "--seed=1")
+        yield from overwrite("rewrite at half the rate", "--seed=2",
+                             f"--rate={outcomes[0]['per_second'] / 2}")
 
 
 def scenario(section: str, members: int, store: Store,
              *parts: Callable[[Jobs], Iterator[Sample]]) -> Scenario:
     def measure(bench: Bench) -> Iterator[Sample]:
         jobs = Jobs(bench, store)
-        jobs.write_all()
+        jobs.fill(store)
         for part in parts:
             yield from part(jobs)
 
     return Scenario(section, members, [Step("an operator's jobs", measure)], repetitions=1,
-                    is_fresh=True, is_published=False)
+                    is_fresh=True, is_published=members == 1)
 
 
 SCENARIOS = [

@@ -61,6 +61,20 @@ class LargeStore(MemberCase):
         log = member.log()
         self.assertLess(log.count("gave up rewriting"), log.count("rewrote the backend"))
 
+    def test_a_large_delete_takes_little_memory_for_each_key(self):
+        if "QUORATE_SANITIZED" in os.environ:
+            self.skipTest("a sanitizer adds to each allocation")
+        member, keys = self.single(), 300_000
+        fill(member, keys, 1)
+        # A defragmentation waits until the backend has all changes.
+        run_ctl(endpoints(member), PATIENT, "defrag", status=0)
+        pathlib.Path(f"/proc/{member.process.pid}/clear_refs").write_text("5", encoding="ascii")
+        before = count_of(member.process, "status", "VmHWM")
+        run_ctl(endpoints(member), PATIENT, "del", "--prefix", "app/", status=0)
+        run_ctl(endpoints(member), PATIENT, "du", status=0)
+        grown = (count_of(member.process, "status", "VmHWM") - before) * 1024
+        self.assertLess(grown / keys, 230)
+
     def test_du_reads_less_than_the_file_of_large_values(self):
         member = self.single()
         fill(member, 2000, 15_000, batch=64)

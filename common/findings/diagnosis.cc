@@ -435,7 +435,7 @@ void Judge::check_view() {
     } else if (missing_.empty()) {  // otherwise it may be another address of a missing member
       add(Health::healthy, "stray-endpoint",
           fmt::format("{} does not respond: {}.", shown(stray.endpoint), shown(stray.error)),
-          "Correct this address in --endpoints, or remove it.");
+          "Start the server there, or correct or remove this address in --endpoints.");
     }
   }
 }

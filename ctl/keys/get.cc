@@ -296,7 +296,10 @@ Outcome<bool> Get::print_stream(v3::Context& context, const browse::Sources& sou
   const Status done = sources.client->receive(rpc::kRangeStream, request, std::nullopt, take,
                                               context.flags().command_timeout);
   if (!printed) return printed;
-  if (!done) return Failure{kExitError, v3::error_text(done.error())};
+  if (!done) {
+    return Failure{kExitError, v3::error_text(done.error()),
+                   *printed ? "The output lacks the rest of the range.\n" : ""};
+  }
   return *printed ? printed : print_response(context, sources, request, rest, decoder);
 }
 

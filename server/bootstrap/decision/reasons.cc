@@ -166,8 +166,9 @@ std::string split_brain(const Scene& scene) {
   }
   if (scene.self.data == Self::Data::restored) {
     return "this member was restored from a snapshot, but " + the_other(scene) +
-           ", serves without it. To roll back to the snapshot: stop all members, and restore the " +
-           "first one or all together. To keep the data of the others: " + how_to_join(scene);
+           ", serves without it. To roll back to the snapshot: stop all members, and restore " +
+           "only the first one, or all with --name and --initial-cluster. To keep the data of " +
+           "the others, also if they were restored from the same snapshot: " + how_to_join(scene);
   }
   return "starting this member would cause a split brain: " + the_other(scene) +
          ", serves without it. " + to_keep_own +

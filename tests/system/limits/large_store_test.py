@@ -99,6 +99,17 @@ class LargeStore(MemberCase):
                           "--prefix", status=1)
         self.assertIn("add --stream, or use `export`", refused.stderr)
 
+    def test_a_stream_that_breaks_off_says_that_its_output_is_incomplete(self):
+        member = self.single()
+        fill(member, 8000, 15_000, batch=64)
+        with subprocess.Popen([CTL, endpoints(member), "get", "app/", "--prefix", "--stream",
+                               PATIENT], stdout=subprocess.PIPE, stderr=subprocess.PIPE) as listing:
+            listing.stdout.readline()
+            member.kill()
+            _, said = listing.communicate()
+        self.assertEqual(listing.returncode, 1)
+        self.assertIn(b"lacks the rest of the range", said)
+
     def test_a_timeout_says_what_may_have_happened(self):
         member = self.single()
         relay = DeafRelay(member.port)

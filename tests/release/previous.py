@@ -10,4 +10,6 @@ COMMIT = "17e97e79"
 # An entry excuses one step of a page. An entry for a whole page fails the check, and so does one
 # that no longer differs.
 # A reworded stable message belongs in docs/CHANGELOG.md.
-ACCEPTED: dict[tuple[str, str], str] = {}
+ACCEPTED: dict[tuple[str, str], str] = {
+    ("examples", "docs/api.md line 239"): "Quorate reports itself as etcd 3.7.5 instead of 3.7.1",
+}

@@ -78,10 +78,9 @@ void fill_keys(const Options& options) {
   }
   calls.set_limit(requests);
   loop.run_until([&] { return calls.done() == requests; });
-  std::printf("per_second=%.0f all=%llu failed=%llu\n",
-              static_cast<double>(count) / seconds_since(begin),
-              static_cast<unsigned long long>(count),
-              static_cast<unsigned long long>(calls.failed()));
+  std::printf(
+      "per_second=%.0f all=%llu failed=%llu\n", static_cast<double>(count) / seconds_since(begin),
+      static_cast<unsigned long long>(count), static_cast<unsigned long long>(calls.failed()));
 }
 
 // Reads every key in one range. The response is not parsed, so that parsing is not measured.

@@ -80,9 +80,14 @@ class LargeStore(MemberCase):
         fill(member, 2000, 15_000, batch=64)
         # A response that counts all keys shows that the backend has them.
         self.assertIn("2,000", run_ctl(endpoints(member), PATIENT, "du", status=0).stdout)
-        before = count_of(member.process, "io", "rchar")
-        run_ctl(endpoints(member), PATIENT, "du", "--depth=1", status=0)
-        self.assertLess(count_of(member.process, "io", "rchar") - before, 2000 * 15_000 * 0.5)
+
+        def bytes_read_during_du():
+            before = count_of(member.process, "io", "rchar")
+            run_ctl(endpoints(member), PATIENT, "du", "--depth=1", status=0)
+            return count_of(member.process, "io", "rchar") - before
+
+        # The counter includes the reads of background work, such as a checkpoint. Those only add.
+        self.assertLess(min(bytes_read_during_du() for _ in range(5)), 2000 * 15_000 * 0.5)
 
     def test_a_streamed_list_is_printed_in_parts(self):
         member = self.single()

@@ -148,7 +148,9 @@ class Jobs:
         leader = self.bench.cluster.leader()
         revision = leader.call("maintenance/status", {})["header"]["revision"]
         half = [key(0), key(self.keys // 2)]
-        yield from self.run("delete half", "del", *half, *([] if self.is_etcd else ["--range"]))
+        # Since 3.6, which dropped v2, etcdctl has --range and pauses for 2 s without it.
+        lacks_flag = self.is_etcd and self.bench.cluster.contender.has_v2
+        yield from self.run("delete half", "del", *half, *([] if lacks_flag else ["--range"]))
         if self.is_etcd:
             self.fill(replace(self.store, keys=self.store.keys // 2))
         else:

@@ -17,8 +17,8 @@ from detail.huge_store import add_learner, compact
 from kv_steps import Store
 from results import Sample
 from scenario import Bench, Outcome, Scenario, Step
-from servers import TIMEOUT, Failure
-from support.encoding import key_value
+from servers import TIMEOUT, Failure, wait_for
+from support.encoding import b64, key_value
 
 STORES = {
     "1 million keys": Store(1_000_000, 100, puts_per_txn=125),
@@ -31,7 +31,7 @@ CLUSTER_SECTIONS = tuple(f"cluster of {size}" for size in STORES)
 WAIT = "longest wait of a put"
 PAUSE_SECONDS = 0.05
 QUOTA_SHARE = 0.7
-REWRITTEN_SHARE = 0.6  # of the number of keys; enough for several compactions
+REWRITTEN_SHARE = 0.4  # of the number of keys, in each pass; about what the quota leaves free
 
 
 def key(number: int) -> str:
@@ -148,16 +148,28 @@ class Jobs:
         leader = self.bench.cluster.leader()
         revision = leader.call("maintenance/status", {})["header"]["revision"]
         half = [key(0), key(self.keys // 2)]
-        # Since 3.6, which dropped v2, etcdctl has --range and pauses for 2 s without it.
-        lacks_flag = self.is_etcd and self.bench.cluster.contender.has_v2
-        yield from self.run("delete half", "del", *half, *([] if lacks_flag else ["--range"]))
         if self.is_etcd:
+            yield from self.observed("delete half", lambda: self.delete_in_etcd(*half))
             self.fill(replace(self.store, keys=self.store.keys // 2))
         else:
+            yield from self.run("delete half", "del", "--range", *half)
             yield from self.run("undo", "undo", f"--to-revision={revision}", "--yes", "--range",
                                 *half)
         compact(self.bench)
         yield from self.run("defrag", "defrag")
+
+    def delete_in_etcd(self, begin: str, end: str) -> None:
+        """etcd reports a timeout after 7 s, but goes on. The job lasts until the keys are gone."""
+        cluster = self.bench.cluster
+        # Since 3.6, which dropped v2, etcdctl has --range and pauses for 2 s without it.
+        with contextlib.suppress(Failure):
+            self.command("del", begin, end, *([] if cluster.contender.has_v2 else ["--range"]))
+
+        def is_deleted() -> bool:
+            found = cluster.members[0].call("kv/range", {"key": b64(begin)})
+            return found is not None and "kvs" not in found
+
+        wait_for("etcd to finish the delete", is_deleted, PAUSE_SECONDS)
 
     def rewrite(self) -> Iterator[Sample]:
         """etcd has no compaction by size, and so would raise NOSPACE."""
@@ -168,10 +180,12 @@ class Jobs:
         quota = round(live_bytes / QUOTA_SHARE)
         cluster.restart(f"--quota-backend-bytes={quota}", "--auto-compaction-mode=size")
         yield Sample("quota of the rewriting", quota / 1e6, "MB")
+        puts = f"--overwrites={round(self.keys * REWRITTEN_SHARE)}"
+        # The first pass lives on the free quota, and so is faster than the server can sustain.
+        self.fill(self.store, puts, "--seed=3")
         outcomes: list[Outcome] = []
 
         def overwrite(name: str, *flags: str) -> Iterator[Sample]:
-            puts = f"--overwrites={round(self.keys * REWRITTEN_SHARE)}"
             yield from self.observed(
                 name, lambda: outcomes.append(self.fill(self.store, puts, *flags)))
             yield Sample(f"{name}, failed transactions", outcomes[-1]["failed"], "count")

@@ -47,8 +47,8 @@ Storage::Storage(Runtime& runtime, bootstrap::Start& start)
       member_dir_{data_layout(runtime.config.member).member},
       snapshots_{data_layout(runtime.config.member), loop_},
       data_{open_data(runtime, start)},
-      snapshot_loader_{std::make_unique<datadir::SnapshotLoader>(data_layout(runtime.config.member),
-                                                                 backend(), loop_)} {
+      snapshot_loader_{std::make_unique<datadir::SnapshotLoader>(
+          data_layout(runtime.config.member), data_.identity.cluster, backend(), loop_)} {
   measure_backend(backend(), runtime.metrics.disk);
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/ensure.h"
+#include "server/datadir/backend_facts.h"
 #include "server/datadir/open/data_dir.h"
 #include "server/datadir/snapshot/snapshot_receiver.h"
 #include "server/replica/apply/prepared_rows.h"
@@ -30,6 +31,7 @@ void SnapshotLoader::load(const raft::SnapshotMeta& snapshot,
 // Runs on `thread_`.
 Result<replica::Restored> SnapshotLoader::read(backend::Loaded buckets) const try {
   remove_received(layout_, buckets.applied);
+  note_cluster(layout_.backend, cluster_);  // a snapshot in etcd's format does not name it
   replica::Restored state = restored_of(std::move(buckets), backend_);
   replica::prepare(state);
   return state;

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "common/executor.h"
+#include "common/id.h"
 #include "common/sys/worker_thread.h"
 #include "server/backend/backend.h"
 #include "server/datadir/layout.h"
@@ -16,8 +17,8 @@ namespace quorate::datadir {
 class SnapshotLoader final : public replica::SnapshotPort {
  public:
   // The backend and the executor must outlive this loader.
-  SnapshotLoader(Layout layout, backend::Backend& backend, Executor& executor)
-      : layout_{std::move(layout)}, backend_{backend}, executor_{executor} {}
+  SnapshotLoader(Layout layout, ClusterId cluster, backend::Backend& backend, Executor& executor)
+      : layout_{std::move(layout)}, cluster_{cluster}, backend_{backend}, executor_{executor} {}
 
   void load(const raft::SnapshotMeta& snapshot,
             Callback<void(Result<replica::Restored>)> loaded) override;
@@ -26,6 +27,7 @@ class SnapshotLoader final : public replica::SnapshotPort {
   [[nodiscard]] Result<replica::Restored> read(backend::Loaded buckets) const;
 
   Layout layout_;
+  ClusterId cluster_;
   backend::Backend& backend_;
   Executor& executor_;
   std::optional<WorkerThread> thread_;  // only while a snapshot is read

@@ -12,6 +12,7 @@
 #include "server/backend/snapshot/replace_backend.h"
 #include "server/backend/snapshot/snapshot_source.h"
 #include "server/backend/sqlite/sqlite.h"
+#include "server/datadir/backend_facts.h"
 #include "server/datadir/open/data_dir.h"
 #include "server/datadir/open/snapshot_loader.h"
 #include "server/datadir/snapshot/snapshot_receiver.h"
@@ -28,6 +29,7 @@ namespace fs = std::filesystem;
 
 // So little that the mapped file changes many times in a run.
 constexpr std::size_t kCheckpointBytes = 100 << 10;
+constexpr ClusterId kCluster{1};
 
 class WaitingExecutor final : public Executor {
  public:
@@ -91,7 +93,7 @@ class SqliteStorage final : public Storage {
         backend::Options{
             .path = layout_.backend, .syncs = false, .checkpoint_bytes = kCheckpointBytes},
         executor_, Log{});
-    loader_.emplace(layout_, *backend_, executor_);
+    loader_.emplace(layout_, kCluster, *backend_, executor_);
     mirror(backend_->load());
     if (has_received) checkpoint();
   }
@@ -177,6 +179,8 @@ class SqliteStorage final : public Storage {
   replica::Restored install(const raft::SnapshotMeta& snapshot) override {
     replica::Restored restored = value_of(executor_.await<Result<replica::Restored>>(
         [&](auto done) { loader_->load(snapshot, done); }));
+    claim(datadir::cluster_of_backend(layout_.backend) == kCluster,
+          "an installed snapshot names its cluster");
     mirror({restored.buckets, restored.applied, restored.term, restored.times});
     checkpoint();
     return restored;

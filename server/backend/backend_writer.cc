@@ -514,7 +514,7 @@ replica::BackendSize BackendWriter::size() {
           .event_bytes = events * bytes,
           .fixed_bytes = fixed * bytes,
           .gap_bytes = std::min(position_.gap_bytes, used_bytes),
-          .new_gap_bytes = position_.new_gap_bytes};
+          .new_gap_bytes = position_.new_gap_bytes + advance_bytes_};
 }
 
 void BackendWriter::measure_gaps() {

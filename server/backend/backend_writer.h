@@ -95,6 +95,9 @@ class BackendWriter {
   // Call after a write has failed for lack of space. Returns some of the space that holds no data.
   void make_space();
   [[nodiscard]] replica::BackendSize size();
+  [[nodiscard]] replica::BackendWritten state();
+  // The new_gap_bytes of size() include this much of the rows that wait to be dropped.
+  void set_advance(std::int64_t bytes) { advance_bytes_ = bytes; }
   // Renews the gap_bytes of size(), as load() does. That takes some milliseconds.
   void measure_gaps();
   [[nodiscard]] bool has_stale_gaps();
@@ -123,7 +126,6 @@ class BackendWriter {
   void write_ahead_truncated();
   void committed(std::size_t write_ahead_pages);
   [[nodiscard]] std::size_t uncopied_bytes() const;
-  [[nodiscard]] replica::BackendWritten state();
 
   std::shared_ptr<KeptFile> file_;  // first: closed after the connection; shared with BackendFile
   std::jthread preloader_;
@@ -145,6 +147,7 @@ class BackendWriter {
   std::size_t log_bytes_ = 0;                   // WAL bytes applied since the last checkpoint
   std::optional<V2StorePages> v2_store_pages_;  // counted once, then updated by each write
   std::optional<Manifest> manifest_;            // nothing until the first write to an older file
+  std::int64_t advance_bytes_ = 0;
   MemberId origin_;
   std::uint64_t scans_before_commit_ = 0;
   Position position_;

@@ -34,6 +34,15 @@ bool have_rows_passed(std::int64_t quota_bytes, const replica::BackendSize& size
   return quota_bytes >= 0 && size.used_bytes - size.gap_bytes - quota_bytes > quota_bytes / 50;
 }
 
+// A write that has reached the quota would wait for the whole copy. So it gets a little space in
+// step with the copy, well within the margin of have_rows_passed().
+std::int64_t advance_for(std::int64_t quota_bytes, const Turn& facts) {
+  constexpr std::int64_t kSteps = 1000;
+  const std::int64_t row_bytes = facts.size.used_bytes - facts.size.gap_bytes;
+  const std::int64_t steps = kSteps * facts.copied_bytes / std::max<std::int64_t>(row_bytes, 1);
+  return std::max<std::int64_t>(quota_bytes, 0) / 200 * std::min(steps, kSteps) / kSteps;
+}
+
 // The part of the file that the next complete checkpoint cuts off.
 std::int64_t held_bytes(const Turn& facts) {
   return std::max<std::int64_t>(facts.file_bytes - facts.size.allocated_bytes, 0);
@@ -143,6 +152,7 @@ void Scheduler::on(const Turn& facts) {
     const bool is_short = is_disk_low_ || have_rows_passed(quota_bytes_, facts.size);
     if (!is_short && try_copy(facts, Purpose::repack) == Obstacle::none) {
       added_rows_ = 0;  // or the compaction would begin with a very long slice
+      actions_.advance_bytes = advance_for(quota_bytes_, facts);
       return;
     }
     if (is_copying()) spoil_copy();

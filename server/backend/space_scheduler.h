@@ -12,6 +12,7 @@
 // A compaction that would spoil the copy of a due repack is the exception. It waits while that copy
 // advances, or scattered updates would let no repack finish. An obstacle, a low disk, rows beyond
 // the quota or a request ends the wait, and the copy is discarded.
+// Meanwhile a little of that compaction counts as done, so that writes at the quota go on slowly.
 //
 // The copy:
 //

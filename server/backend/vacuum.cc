@@ -57,6 +57,7 @@ void Vacuum::discard_copy(const std::string& reason) {
 
 Vacuum::Actions Vacuum::take_turn() {
   Actions actions = note(gather_facts());
+  file_.writer().set_advance(actions.advance_bytes);
   std::this_thread::sleep_for(actions.pause);
   if (!actions.slice || actions.slice == scheduling::Slice::compact) return actions;
   return note(carry_out(*actions.slice, actions.amount));

@@ -564,8 +564,16 @@ void WriterThread::take_turn() {
   if (!actions.wants_turn) return;
   retry([&] {
     if (writer().wants_checkpoint_between_slices()) checkpoint(kCheckpointSpread);
+    if (!deletions_.empty()) report_space(writer().state());
   });
   post_turn();
+}
+
+// Puts may wait for this space.
+void WriterThread::report_space(const replica::BackendWritten& state) {
+  executor_.post([this, state] {
+    if (on_checkpoint_) on_checkpoint_(state);
+  });
 }
 
 void WriterThread::drop_slice(std::size_t extra_rows) {
@@ -577,9 +585,7 @@ void WriterThread::drop_slice(std::size_t extra_rows) {
     const std::vector<RowNumber> slice = rows.take_first(kRowsPerSlice);
     if (!retry_making_space([&] { state = writer().drop(slice); })) return;
     vacuum_.note_drop(slice);
-    executor_.post([this, state] {  // puts may wait for this space
-      if (on_checkpoint_) on_checkpoint_(state);
-    });
+    report_space(state);
     if (--slices == 0 || rows.is_empty() || is_closing_) break;
     retry([&] {
       if (writer().wants_checkpoint()) checkpoint();

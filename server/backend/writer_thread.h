@@ -108,6 +108,7 @@ class WriterThread {
   void consider_vacuum(Pace pace);
   void post_turn();
   void take_turn();
+  void report_space(const replica::BackendWritten& state);
   void drop_slice(std::size_t extra_rows);
 
   Executor& executor_;

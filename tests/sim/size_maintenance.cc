@@ -298,6 +298,7 @@ class Member {
     if (std::exchange(nearly_done_, scheduler_.nearly_done()) < scheduler_.nearly_done()) {
       require(!file_.has_worthwhile_gaps(), "a caller may get success while much is left to free");
     }
+    check_advance(actions.advance_bytes);
     if (!actions.slice) return;
     if (delayed_since_) {
       require(actions.slice == Slice::copy, "a compaction waits for a copy that stands still");
@@ -309,6 +310,14 @@ class Member {
     if (traces_) trace(*actions.slice);
     feed(carry_out(*actions.slice, actions.amount));
     if (has_just_compacted_) tick();
+  }
+
+  // Puts that have reached the quota get space in step with a copy that delays a compaction.
+  void check_advance(std::int64_t bytes) const {
+    const std::int64_t bytes_max = delayed_since_ && quota_bytes_ >= 0 ? quota_bytes_ / 200 : 0;
+    require(bytes <= bytes_max, "puts get too much space in advance");
+    require(copy_bytes() < file_.rows() / 2 || bytes >= bytes_max / 3,
+            "puts get no space while a compaction waits for a copy");
   }
 
   Event carry_out(Slice slice, std::int64_t amount) {

@@ -193,6 +193,26 @@ TEST_CASE_FIXTURE(VacuumFixture, "a compaction waits for the due repack that it 
 }
 
 TEST_CASE_FIXTURE(VacuumFixture,
+                  "a waiting compaction frees a little space in step with the copy") {
+  constexpr std::int64_t kQuota = 20'000'000;
+  write_rows(file.writer(), 4001, 10'000, 2, std::string(200, 'v'));
+  for (std::int64_t row = 4001; row < 14'000; row += 20) drop(row, row + 9);
+  DrivenVacuum limited{file, {}, kQuota};
+  limited.begin_request();
+  REQUIRE(*limited.step() == Next::step);
+  limited.note_compaction(set_of(3001, 3500));
+  std::int64_t advance = 0;
+  for (REQUIRE(*limited.step() == Next::step); has_copy(); REQUIRE(*limited.step() == Next::step)) {
+    CHECK(file.writer().size().new_gap_bytes >= advance);
+    advance = file.writer().size().new_gap_bytes;
+  }
+  CHECK(advance > 0);
+  CHECK(advance <= kQuota / 200);
+  CHECK(limited.take_turn().slice == scheduling::Slice::compact);
+  CHECK(file.writer().size().new_gap_bytes == 0);
+}
+
+TEST_CASE_FIXTURE(VacuumFixture,
                   "no compaction waits for a repack once the rows exceed the quota") {
   write_rows(file.writer(), 4001, 10'000, 2, std::string(200, 'v'));
   for (std::int64_t row = 4001; row < 14'000; row += 20) drop(row, row + 9);

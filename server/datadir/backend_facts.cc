@@ -1,5 +1,6 @@
 #include "server/datadir/backend_facts.h"
 
+#include <mutex>
 #include <string>
 #include <utility>
 
@@ -20,6 +21,9 @@ std::optional<ClusterId> cluster_of_backend(const std::filesystem::path& backend
 
 // A view takes no page of the file, so it does not count towards the quota.
 void note_cluster(const std::filesystem::path& backend, ClusterId cluster) {
+  // A repack must not replace the file under this connection, which would then use the new file's
+  // write-ahead file.
+  const std::lock_guard no_replacement{Database::opening_mutex()};
   try {
     Database database{backend.string(), Database::Access::write};
     database.set_busy_timeout({});

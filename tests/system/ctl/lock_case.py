@@ -17,7 +17,7 @@ JOB = """exec 9>>guard 8<>"$1.fifo"
 flock --nonblock 9 || echo "$1" >>overlaps
 eval "$2"
 : >"$1.started"
-head -n 1 <&8 >/dev/null && : >"$1.finished"
+head -n 1 <&8 >/dev/null && [ -e "$1.started" ] && : >"$1.finished"
 """
 IGNORES_SIGTERM = "trap '' TERM"
 
@@ -51,6 +51,9 @@ class Background:
         case.addCleanup(self._close)
 
     def _close(self):
+        # The job may outlive quoratectl, and must create no file while the directory is removed.
+        with contextlib.suppress(FileNotFoundError):
+            os.remove(self.case.path(f"{self.name}.started"))
         self.finish()
         self.process.kill()
         self.process.wait()

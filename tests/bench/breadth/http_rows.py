@@ -2,6 +2,7 @@
 
 import json
 import urllib.parse
+from collections.abc import Iterator
 from typing import Any
 
 from breadth import api_rows, stores
@@ -43,8 +44,13 @@ def watch_for_key(bench: Bench, prefix: bytes) -> None:
     bench.api("Watch/Watch", create_request={"key": key, "start_revision": revision + 1}, until=key)
 
 
-def get_with_ttl(bench: Bench, key: bytes) -> None:
-    bench.api("Lease/LeaseTimeToLive", ID=int(bench.api("KV/Range", key=key)["kvs"][0]["lease"]))
+def get_with_ttl(bench: Bench) -> Iterator[None]:
+    """The lease comes from the preparation, because the client does not parse large responses."""
+    lease = bench.lease()
+    key = bench.put(value=bench.inputs.value, lease=lease)
+    yield
+    bench.api("KV/Range", key=key)
+    bench.api("Lease/LeaseTimeToLive", ID=lease)
 
 
 def v2(bench: Bench, verb: str, key: bytes, **form: Any) -> Any:
@@ -111,7 +117,7 @@ PLAIN_ROWS = [
         Floor("gateway's Range and Watch", prepared(Bench.prefix, watch_for_key)), writes=True),
     Row("GET /kv/KEY?ttl",
         prepared(leased_key, lambda bench, key: bench.http("GET", b"/kv/%s?ttl" % key)),
-        Floor("gateway's Range and LeaseTimeToLive", prepared(leased_key, get_with_ttl))),
+        Floor("gateway's Range and LeaseTimeToLive", get_with_ttl)),
     Row("GET /kv/PREFIX, a watch of its history", unprepared(lambda bench: bench.http(
         "GET", b"/kv/%s?prefix&watch&after=%d" % (STORE, bench.kept["before the load"]),
         until=LAST)), Floor("gateway's Watch", api_rows.REPLAY.way)),

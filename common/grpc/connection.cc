@@ -76,7 +76,7 @@ struct Connection::State : std::enable_shared_from_this<State> {
     last_heard = steady_clock::now();
     if (is_ping_awaited) arm_keepalive();
     const Status ok = h2.receive(bytes);
-    if (h2.is_ready() && !is_ready) on_ready();
+    if (h2.is_ready() && !is_ready && !h2.go_away()) on_ready();
     const bool was_probed = std::exchange(is_probed, false);
     dispatch();
     if (!ok) return close(ok.error());

@@ -152,6 +152,12 @@ int H2Client::State::on_frame(nghttp2_session*, const nghttp2_frame* frame, void
       self.go_away =
           GoAway{frame->goaway.error_code,
                  std::string{view(frame->goaway.opaque_data, frame->goaway.opaque_data_len)}};
+      // nghttp2 refuses an unsent stream only in its next output. The connection may end before.
+      for (const auto& [number, stream] : self.streams) {
+        if (number > frame->goaway.last_stream_id && !stream.is_closed) {
+          self.on_close(number, NGHTTP2_REFUSED_STREAM);
+        }
+      }
       break;
     default:
       break;

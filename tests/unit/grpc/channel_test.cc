@@ -327,6 +327,21 @@ TEST_CASE("a server that sends GOAWAY finishes its running calls and gets no new
   CHECK(peer.connections() == 2);
 }
 
+TEST_CASE("a connection that begins with GOAWAY takes no call, and uses up none of its attempts") {
+  Fixture fixture;
+  ScriptedPeer peer{fixture.loop};
+  constexpr int kRefusals = 8;
+  peer.on_connect = [&](Session& session) {
+    if (peer.connections() <= kRefusals) session.h2().go_away(0, 0, "");
+    session.h2().on_end = [&session](std::int32_t stream) { session.h2().respond(stream, "up"); };
+  };
+  Channel channel{fixture.loop, to({peer.endpoint()}), fixture.rng};
+  const auto response = fixture.ask(channel, "x");
+  REQUIRE(response.has_value());
+  CHECK(*response == "up");
+  CHECK(peer.connections() == kRefusals + 1);
+}
+
 TEST_CASE("a lost connection ends its calls as unavailable, and the next call gets a new one") {
   Fixture fixture;
   ScriptedPeer peer{fixture.loop};

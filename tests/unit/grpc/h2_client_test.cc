@@ -227,6 +227,17 @@ TEST_CASE("GOAWAY refuses the calls that still waited for a free stream") {
   CHECK(pair.client.was_refused(waiting));
 }
 
+TEST_CASE("GOAWAY refuses an unsent call at once, because the connection may end with it") {
+  Pair pair;
+  REQUIRE(pair.talk().has_value());
+  const auto unsent = pair.call("a");
+  constexpr int kGoAway = 7;
+  const std::string no_stream_and_no_error(8, '\0');
+  REQUIRE(pair.client.receive(frame_header(8, kGoAway, 0, 0) + no_stream_and_no_error).has_value());
+  CHECK(pair.client.was_refused(unsent));
+  CHECK(pair.client.take_touched() == std::vector{unsent});
+}
+
 TEST_CASE("pings are acknowledged and counted") {
   Pair pair;
   REQUIRE(pair.talk().has_value());

@@ -176,6 +176,13 @@ std::string split_brain(const Scene& scene) {
          ". To keep two clusters, give each its own --join";
 }
 
+std::string rival_has_leader(const Scene& scene) {
+  if (!scene.facts.me.is_forced) return split_brain(scene);
+  return "--force-new-cluster waits: --join leads to " + the_other(scene) +
+         ", which still has a leader. As soon as it has none, this member removes all others, and "
+         "serves alone. To keep that cluster, start without the flag";
+}
+
 std::string rival_has_data(const Scene& scene) {
   return "--join leads to " + the_other(scene) +
          ", which has data, but no leader now. Start its other members. To keep this machine's "

@@ -31,6 +31,7 @@ std::string removed(const Scene& scene);
 std::string stale_voter(const Scene& scene);
 std::string unknown_cluster(const Scene& scene);
 std::string split_brain(const Scene& scene);
+std::string rival_has_leader(const Scene& scene);
 std::string rival_has_data(const Scene& scene);
 std::string rival_claims(const Scene& scene);
 std::string join_unreachable(const Scene& scene);

@@ -161,7 +161,7 @@ constexpr std::array kRules{
     // A follower notices the loss of its leader only after an election timeout. And the members of
     // a cluster may be restored one after the other.
     Rule{"rival-has-leader", is_anything, finds_winner,
-         Action::yield, reasons::split_brain, kMistake},
+         Action::yield, reasons::rival_has_leader, kMistake},
 
     // ---- This member needs no vote
     Rule{"rival-has-data",

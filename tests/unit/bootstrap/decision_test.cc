@@ -115,6 +115,26 @@ TEST_CASE("a member without a leader advises a forced start only if the others c
   CHECK_FALSE(advises_force({2, 4}));
 }
 
+TEST_CASE("a forced member calls the flag refused only if it exits, and not while it waits") {
+  const auto forced_beside = [](Ids members, const std::vector<Running>& heard) {
+    Self self{.report = serving(1, 0, members)};
+    self.report.phase = Running::Phase::claiming;
+    self.report.is_forced = true;
+    Probe probe;
+    probe.running = heard;
+    return decide(self, probe);
+  };
+  const Decision exits =
+      forced_beside({1, 2, 3}, {serving(2, 2, {1, 2, 3}), serving(3, 2, {1, 2, 3})});
+  CHECK(exits.action == Action::refuse);
+  CHECK(exits.reason.starts_with("--force-new-cluster is refused"));
+
+  const Decision waits = forced_beside({1, 2}, {serving(2, 2, {1, 2})});
+  CHECK(waits.action == Action::yield);
+  CHECK(waits.reason.starts_with("--force-new-cluster waits"));
+  CHECK(forced_beside({1, 2}, {serving(2, 0, {1, 2})}).action == Action::start);
+}
+
 TEST_CASE("a forced member still ends beside the majority that it has removed") {
   CHECK(action_of(serving(1, 1, {1}, {2, 3}),
                   {serving(2, 2, {1, 2, 3}), serving(3, 2, {1, 2, 3})}) == Action::refuse);

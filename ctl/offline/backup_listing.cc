@@ -119,9 +119,13 @@ Outcome<> check_intact(const backup::Catalog& catalog, const Spans& spans) {
     if (file.fault.empty()) continue;
     return Failure{kExitError, file.path.string() + " cannot be read: " + file.fault};
   }
-  for (const std::vector<Span>& each : spans) {
-    const auto& gap = each.back().gap;
-    if (gap) return Failure{kExitError, "the newest state cannot be restored: " + gap->why};
+  for (std::size_t at = 0; at < spans.size(); ++at) {
+    const auto& gap = spans[at].back().gap;
+    if (!gap) continue;
+    return Failure{kExitError,
+                   fmt::format("the newest state cannot be restored: {}. That concerns {}. If no "
+                               "server continues that history, move its files away",
+                               gap->why, backup::describe(catalog.histories[at].origin))};
   }
   return {};
 }

@@ -241,6 +241,10 @@ class PointInTimeTest(ArchiveCase):
         self.assertIn("lacks Raft log entries", self.spans()[0]["gap"])
         self.assertIn("lacks Raft log entries", self.refused(f"--revision={missed}"))
         self.assertEqual(self.restored().get("colour"), "red")
+        stop(live)
+        os.remove(max(glob.glob(f"{self.folder}/*.db"), key=os.path.getmtime))
+        self.assertRegex(run_ctl("snapshot", "status", self.folder, status=1).stderr,
+                         r'cannot be restored: the archive lacks .* history \w+ of member "a"')
 
     def test_changes_wait_while_the_backup_disk_is_full(self):
         if not is_in_namespaces():

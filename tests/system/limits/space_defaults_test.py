@@ -158,7 +158,8 @@ class AlarmTest(AccessCase):
             lambda: [caller.put_all(itertools.islice(keys, 100)) for _ in range(1000)])[1])
         caller.call("KV/DeleteRange", key=b"\0", range_end=b"\0")
         member.stop()
-        member.spawn()
+        # The puts wait for a compaction of the whole store, on a shared disk. This gives each 25 s.
+        member.spawn("--election-timeout=10000")
         wait_for("the member is healthy", member.is_ready, ALARM_SECONDS)
         self.assertEqual(compacted(member), 0)
         update(self.anonymous(member), 3)

@@ -44,6 +44,7 @@ class ConsoleCase(unittest.TestCase):
     names = ("alpha", "beta", "gamma")
     flags = ()
     browser_flags = ()
+    proxy_urls = ()  # at which the page may reach the members too
     token = None  # for the test's own requests
 
     @classmethod
@@ -66,7 +67,8 @@ class ConsoleCase(unittest.TestCase):
     def tearDown(self):
         self.tab.run("0")  # receives the last events
         self.assertEqual(self.tab.faults, [])
-        own = tuple(f"{member.url}/{path}" for member in self.members for path in ("ui", "v3/"))
+        urls = [*(member.url for member in self.members), *self.proxy_urls]
+        own = tuple(f"{url}/{path}" for url in urls for path in ("ui", "v3/"))
         self.assertEqual([url for url, _ in self.tab.requests if not url.startswith(own)], [])
 
     def open(self, view, member=None, **parameters):

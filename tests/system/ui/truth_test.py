@@ -250,10 +250,6 @@ class Outages(ConsoleCase):
 class BehindProxy(ConsoleCase):
     browser_flags = ("--ignore-certificate-errors",)
 
-    def tearDown(self):
-        self.tab.requests = [each for each in self.tab.requests if "//db.test:" not in each[0]]
-        super().tearDown()
-
     def test_the_views_follow_the_store_through_a_change_of_leader(self):
         if shutil.which("nginx") is None:
             self.skipTest("nginx is not installed")
@@ -267,6 +263,7 @@ class BehindProxy(ConsoleCase):
         self.addCleanup(nginx.kill)
         wait_for_listener(port)
         self.put("app/port", "port = 8080")
+        self.proxy_urls = (f"https://db.test:{port}",)
         self.tab.open(f"https://db.test:{port}/ui/#activity")
         self.tab.sees_exactly(".feed li code", ["port = 8080"])
         leader.kill()

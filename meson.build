@@ -1,6 +1,6 @@
 project(
   'quorate', 'cpp',
-  version : '0.11.0',
+  version : '0.12.0',
   meson_version : '>=1.0',
   default_options : [
     'cpp_std=c++20',

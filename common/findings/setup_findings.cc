@@ -44,11 +44,11 @@ void check_setup(const MemberState& member, std::vector<Finding>& findings) {
   const std::string name = shown(member.name);
   check_peer_port(member, findings);
   const auto version = parse_version_number<unsigned>(member.version);
-  if (member.is_quorate && version && version->major == 0 && version->minor < 10) {
+  if (member.is_quorate && version && version->major == 0 && version->minor < 11) {
     findings.push_back(
         {Health::warning, "old-release",
-         fmt::format("{} runs Quorate {}, a release before 0.10.", name, shown(member.version)),
-         "Upgrade it. A rolling upgrade must pass through 0.10. Or stop all members, and start "
+         fmt::format("{} runs Quorate {}, a release before 0.11.", name, shown(member.version)),
+         "Upgrade it. A rolling upgrade must pass through 0.11. Or stop all members, and start "
          "all with the new release."});
   }
   if (member.has_moved_data) {

@@ -59,5 +59,3 @@ test(
   args : [meson.project_source_root() / 'tests/unit/golden/raft'],
   suite : 'quick',
 )
-
-executable('raft_step_bench', 'step_bench.cc', dependencies : raft_dep, build_by_default : false)

@@ -1,5 +1,31 @@
-"""Each shortcut in docs/reference/details.md is safe beside an etcd that leads, and one that
-follows.
+"""Quorate saves time in these places, and etcd does not. Each shortcut must be safe beside an etcd
+that leads, and one that follows. The tests are here, unless an item says otherwise.
+
+- An election begins as soon as the leader has exited. etcd ignores the candidate until its own
+  timeout. The new leader adds the saved time to each lease.
+- An election begins as soon as the leader is removed. A removed etcd confirms reads by itself if
+  one voter remains, so that voter waits for the election timeout.
+- An unreachable leader is replaced after the shortest timeout, in one round. etcd votes as in any
+  election.
+- Voters that all restart elect at once. An etcd does not report that it is starting, so all wait
+  for the timeout.
+- A leader with a broken link gives way. Beside etcd, it may stay (undialable_leader_test.py).
+- A follower repeats the proposals that a leader has lost. An etcd leader gets each proposal once
+  (waiting_beside_etcd_test.py).
+- A follower does not acknowledge an append that only brings the commit index. etcd needs no such
+  response. This shortcut has no test of its own beside etcd.
+- A new member begins with a snapshot. An etcd gets it in its own format (mixed_cluster_test.py).
+- A nested transaction that only reads needs no log entry. Either kind of leader confirms the read.
+- A change of voters needs responses now, instead of five seconds of connection. An etcd leader does
+  not check the change again.
+- The leader checks a change of voters again. An etcd cannot be told a refusal, so its client times
+  out. Its addition is refused only if the running voters would be no majority.
+- Permissions are checked before a proposal. A denied transaction, delete or lease revoke stays out
+  of the log, because an old etcd would apply it. During NOSPACE, that etcd still applies one that
+  a change of users or roles overtakes.
+- A restore raises the revision of Kubernetes unasked. The restored log is one entry longer than
+  etcdutl's. A raised member that leads sends its state to the others, and otherwise stops
+  (counters_test.py).
 
 Runs the etcd in QUORATE_PEERS, which may have any version from 3.4 to 3.7.
 """

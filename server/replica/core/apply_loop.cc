@@ -104,9 +104,16 @@ void ApplyLoop::run() {
 // gigabytes of rows. A command that has begun must end, because only then can its rows be written.
 // A blocked backend may stay blocked for hours, and linearizable reads and a restart need all
 // committed entries applied.
+//
+// Other members' writers do not wait for this member's deletions, and a compaction gets only one
+// slice in each turn. So a member that lacks CPU time would grow its file and index without end.
 bool ApplyLoop::waits_for_backend() const {
-  return parts_.flusher.unflushed_bytes() > core_.config.unflushed_bytes_max && !in_progress_ &&
-         !parts_.flusher.is_backend_blocked();
+  const BackendFlusher& flusher = parts_.flusher;
+  const auto running = flusher.compaction().running();
+  const bool is_behind =
+      flusher.unflushed_bytes() > core_.config.unflushed_bytes_max ||
+      (running && flusher.deletions().is_outrun(*running, core_.config.quota_bytes));
+  return is_behind && !in_progress_ && !flusher.is_backend_blocked();
 }
 
 void ApplyLoop::apply_all() {

@@ -40,6 +40,12 @@ class DeletionBacklog {
   [[nodiscard]] bool holds_puts(std::int64_t quota_bytes, std::int64_t free_bytes) const {
     return is_long(quota_bytes) && bytes() - quota_bytes / 4 > free_bytes;
   }
+  // True if the compactions behind the one at `running` have freed half of the quota, and the
+  // backlog holds puts however empty the ledger is. One large compaction never causes that.
+  [[nodiscard]] bool is_outrun(Revision running, std::int64_t quota_bytes) const {
+    return holds_puts(quota_bytes, quota_bytes) &&
+           totals_.rbegin()->second - totals_.at(running) > quota_bytes / 2;
+  }
 
  private:
   struct Running {

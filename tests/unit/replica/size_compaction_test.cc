@@ -434,6 +434,28 @@ TEST_CASE("puts go on in step with the deletions, even if others keep the backen
   CHECK(member.quota().is_pressing());
 }
 
+TEST_CASE("committed entries wait if their compactions outrun the deletions") {
+  // The member admits all entries before it applies the first, as if another had proposed them.
+  const auto is_last_applied = [](std::initializer_list<int> percents) {
+    SizedMember member{SizedMember::Mode::never};
+    std::int64_t revision = member.replica->store().revision().value();
+    for (const int percent : percents) {
+      for (int each = 0; each < percent; ++each) member.put_share("key", 10);
+      member.compact(revision += percent);
+    }
+    const auto last = member.remove("key");
+    member.run_without_backend();
+    const bool is_applied = last->is_there();
+    CHECK((is_applied || member.quota().is_pressing()));
+    member.run();
+    CHECK(last->error() == "ok");
+    return is_applied;
+  };
+  CHECK_FALSE(is_last_applied({80, 55}));
+  CHECK(is_last_applied({60, 55}));
+  CHECK(is_last_applied({300, 45}));
+}
+
 TEST_CASE("a write that has waited in vain, or lost its caller, is never applied") {
   BackloggedMember member;
   const auto withdrawn = member.put("withdrawn", "value");

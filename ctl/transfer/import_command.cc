@@ -290,6 +290,9 @@ bool Importing::is_of_hidden_file(const std::string& key) const {
 
 Result<bool> Importing::may_delete(const std::string& key) {
   if (is_excluded(key) || facts_.skipped_keys.contains(key) || is_of_hidden_file(key)) return false;
+  for (const auto& [typed, meant] : files_.misspellings) {
+    if (meant.covers(std::string_view{key}.substr(prefix_.size()))) return misspelled(typed, meant);
+  }
   if (repeats_prefix_ && !key.starts_with(prefix_ + prefix_)) {
     return Error{
         Code::failed_precondition,

@@ -179,14 +179,12 @@ class DirectoryWalk {
       std::error_code ignored;
       if (!std::filesystem::exists(root_ / name, ignored) &&
           std::ranges::none_of(found_.files, is_meant)) {
+        if (!exclusion.covers(name)) found_.misspellings.emplace_back(exclusion.text, meant);
         continue;
       }
       found_.unmatched.erase(exclusion.text);
       if (exclusion.covers(name)) break;  // it is right, but the walk has skipped its folder
-      return Error{Code::invalid_argument,
-                   fmt::format("--exclude {} matches nothing, because a path begins at the top of "
-                               "the imported directory. Write: --exclude {}",
-                               shown(exclusion.text), shell_word(meant.text))};
+      return misspelled(exclusion.text, meant);
     }
     return {};
   }
@@ -279,6 +277,13 @@ Status Expansion::check(const std::string& path) const {
       path,
       "exceeds the directory's budget: links, YAML aliases and --flatten add more than "
       "64 MiB and 100 times its size. Use fewer of them, or import it in parts");
+}
+
+Error misspelled(const std::string& typed, const Exclusion& meant) {
+  return {Code::invalid_argument,
+          fmt::format("--exclude {} matches nothing, because a path begins at the top of the "
+                      "imported directory. Write: --exclude {}",
+                      shown(typed), shell_word(meant.text))};
 }
 
 Result<SourceFiles> find_source_files(const std::string& path,

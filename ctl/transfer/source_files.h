@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/result.h"
@@ -40,6 +41,7 @@ struct Exclusion {
   [[nodiscard]] bool covers(std::string_view path) const;
 };
 [[nodiscard]] Exclusion exclusion_of(const std::string& typed);
+[[nodiscard]] Error misspelled(const std::string& typed, const Exclusion& meant);
 
 struct SourceFiles {
   bool is_directory = false;
@@ -47,6 +49,8 @@ struct SourceFiles {
   std::set<std::string> hidden{};     // the paths of the files and directories that were skipped
   std::set<std::string> excluded{};   // the same for --exclude; a directory ends with a slash
   std::set<std::string> unmatched{};  // the patterns of --exclude that match no path
+  // Each unmatched pattern that is another spelling of an absent path, with that path's pattern.
+  std::vector<std::pair<std::string, Exclusion>> misspellings{};
   // The folders of git's submodules that are not checked out. Each ends with a slash.
   std::set<std::string> missing_submodules{};
   std::vector<Error> refusals{};  // one for each path that cannot be imported

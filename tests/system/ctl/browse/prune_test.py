@@ -105,6 +105,20 @@ class Prunes(FilesCase):
                     error, "" if spared else f"Warning: --exclude {pattern} matches nothing.\n")
                 self.run_ctl(*self.prune, "--diff", "--exclude=" + pattern)
 
+    def test_a_misspelled_exclude_is_refused_although_its_folder_is_absent(self):
+        self.write(FILES)
+        self.lines(*self.load)
+        for pattern in (f"{self.root}/secrets/old/", "secrets\\old\\"):
+            with self.subTest(pattern):
+                self.put_all(["app/secrets/old/a", "app/stale"])
+                before = self.pairs()
+                error = self.run_ctl(*self.prune, "-y", "--exclude=" + pattern, status=1).stderr
+                self.assertIn("Write: --exclude /secrets/old/", error)
+                self.assertEqual(self.pairs(), before)
+                self.delete("app/secrets/old/a")
+                self.run_ctl(*self.prune, "-y", "--exclude=" + pattern)
+                self.assertEqual(self.pairs(), FLAT)
+
     def test_without_flatten_the_name_of_a_file_spares_no_folder(self):
         self.write({"motd": "v"})
         self.put_all(["app/motd", "app/secrets.yaml", "app/secrets/a"])

@@ -115,6 +115,9 @@ _{0}_complete_zsh() {{
   compadd -- ${{candidates:#*/}}
 }}
 compdef _{0}_complete_zsh {0}
+
+# In fpath, this file is the function that zsh calls for the first completion.
+if [[ ${{zsh_eval_context[-1]}} == loadautofunc ]]; then _{0}_complete_zsh "$@"; fi
 )",
       root.name(), bash_completion(root), kCompleteCommand);
 }

@@ -75,13 +75,16 @@ class Completion(ClusterCase):
         self.use_etcd()
         self.check_candidates()
 
-    def check_shell(self, name):
-        self.start()
-        flags, setup = SHELLS[name]
-        shell = self.terminal(name, *flags, HOME=self.directory, TERM="dumb",
+    def shell(self, name, setup):
+        shell = self.terminal(name, *SHELLS[name][0], HOME=self.directory, TERM="dumb",
                               PATH=f"{os.path.dirname(self.quoratectl)}:{os.environ['PATH']}")
         shell.type(f"{setup}; echo rea''dy\n")
         wait_for("the script is loaded", lambda: "ready" in shell.text())
+        return shell
+
+    def check_shell(self, name):
+        self.start()
+        shell = self.shell(name, SHELLS[name][1])
         for typed, key in (("a\td\th\t", "app/db/host"), ("user:1\t", "user:1:name"),
                            ("sp\t\t", "sp ace/key"), ("'sp ace/\t", "sp ace/key"),
                            ("ev\t", HOSTILE)):
@@ -103,6 +106,17 @@ class Completion(ClusterCase):
     @unittest.skipUnless(shutil.which("zsh"), "zsh is missing")
     def test_zsh(self):
         self.check_shell("zsh")
+
+    @unittest.skipUnless(shutil.which("zsh"), "zsh is missing")
+    def test_zsh_completes_at_the_first_tab_with_the_script_in_fpath(self):
+        self.start()
+        for words in ("ge\tapp/name", "get app/n\t"):
+            shell = self.shell("zsh", "quoratectl completion zsh > _quoratectl; fpath+=$PWD; "
+                                      "autoload -U compinit; compinit -u -D")
+            for count in (1, 2):
+                shell.type(f"quoratectl {self.at} {words}; echo en''ded\n")
+                wait_for(words, lambda: shell.text().count("ended") == count)
+                self.assertEqual(shell.text().count(f"<{b'app/name'.hex()}>"), count, shell.text())
 
     @unittest.skipUnless(shutil.which("fish"), "fish is missing")
     def test_fish(self):

@@ -30,6 +30,7 @@ v3_lib = static_library(
   'rpc/leader_gate.cc',
   'rpc/method_table.cc',
   'rpc/reply.cc',
+  'rpc/request.cc',
   'rpc/request_stats.cc',
   'rpc/v2_activity.cc',
   'rpc/v2_root.cc',

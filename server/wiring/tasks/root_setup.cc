@@ -4,6 +4,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "common/text/utf8.h"
 #include "common/version.h"
 #include "proto/rpc.pb.h"
 #include "server/audit/fields.h"
@@ -47,14 +48,16 @@ bool has_users(const auth::Store& store) {
 
 std::string read_root_password(const config::Config& config) {
   std::string password = config::root_password_of(config.auth);
-  if (password.size() <= auth::kPasswordBytesMax && password.find('\0') == std::string::npos) {
+  // A login carries the password in a protobuf string, which must be UTF-8.
+  if (password.size() <= auth::kPasswordBytesMax && password.find('\0') == std::string::npos &&
+      is_utf8(password)) {
     return password;
   }
   const std::string& path = config.auth.root_password_file;
   // The variable never keeps an existing store from starting.
   if (path.empty() && datadir::has_data(data_layout(config.member))) return {};
   throw std::runtime_error{(path.empty() ? "ETCD_ROOT_PASSWORD" : "--root-password-file " + path) +
-                           " needs a password of at most 72 bytes, without a NUL byte"};
+                           " needs a password of at most 72 bytes, in UTF-8, without a NUL byte"};
 }
 
 RootSetup::RootSetup(Runtime& runtime, replica::Replica& replica, auth::PasswordChecker& passwords,

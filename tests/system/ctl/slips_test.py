@@ -249,6 +249,18 @@ class SavesAndFlags(SlipCase):
         for flags in ("", f"--user=ann:pw {self.at}"):
             self.assertIn("root role", self.line(f"snapshot save s.db {flags}", 5).stderr)
 
+    def test_a_text_that_is_not_utf8_is_named(self):
+        latin1 = os.fsdecode(b"caf\xe9")
+        self.enable_auth(self.server)
+        for text, field in ((f"get key --user=ann:{latin1}", "password"),
+                            (f"get key --user={latin1}:pw", "name"),
+                            (f"--user=root:pw user add bob:{latin1}", "password"),
+                            (f"--user=root:pw role add {latin1}", "name"),
+                            (f"--user=root:pw user grant-role ann {latin1}", "role")):
+            with self.subTest(ascii(text)):
+                self.assertRegex(self.line(text, None).stderr,
+                                 f'^Error: .*: the field "{field}" is not valid UTF-8\n$')
+
     def test_an_unknown_flag_gets_the_similar_ones(self):
         for text, meant in (("diff --time 1h", "--from-time or --to-time"),
                             ("log --time 1h", "--since"),

@@ -285,8 +285,10 @@ class RootPassword(MemberCase):
         self.join_in_image(member).await_line("disabled despite ETCD_ROOT_PASSWORD")
         self.assertEqual(member.get("key"), "1")
 
-    def test_in_the_image_a_long_variable_stops_only_a_new_store_without_a_file(self):
+    def test_in_the_image_an_unusable_variable_stops_only_a_new_store_without_a_file(self):
         member, = form([self.member("a")])
+        member.environment = IN_IMAGE | {"ETCD_ROOT_PASSWORD": "caf\udce9"}  # in Latin-1
+        self.assertIn("in UTF-8", self.refusal(member))
         member.environment = IN_IMAGE | {"ETCD_ROOT_PASSWORD": "x" * 73}
         self.assertIn("ETCD_ROOT_PASSWORD needs a password of at most 72", self.refusal(member))
         member.start(self.flag()).stop()

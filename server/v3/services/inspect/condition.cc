@@ -18,7 +18,10 @@ std::optional<Index> position_of(const Services& services, MemberId member) {
   if (!services.has_leader()) return std::nullopt;
   if (member == replica.config().id) return replica.applied();
   for (const auto& peer : replica.node().progress()) {
-    if (peer.id == member) return peer.match;
+    if (peer.id != member) continue;
+    // A new leader begins with a match of 0, which says nothing until the member has responded.
+    if (peer.match == Index{} && peer.state == raft::ProgressState::probe) return std::nullopt;
+    return peer.match;
   }
   return std::nullopt;
 }

@@ -7,7 +7,7 @@ Error no_password_user() {
   return {Code::unknown, "auth: authentication failed, password was given for no password user"};
 }
 Error password_too_long() {
-  return {Code::unknown, "bcrypt: password length exceeds 72 bytes"};
+  return {Code::unknown, "auth: a password cannot be longer than 72 bytes"};
 }
 Error password_with_zero() {
   return {Code::invalid_argument, "auth: a password cannot contain a NUL byte"};

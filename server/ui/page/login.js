@@ -43,7 +43,8 @@ export function askForLogin() {
     h('h1', {}, 'Log in to Quorate'),
     h('p.muted', {}, before === null ? 'The console shows what your roles allow.' :
       // The member does not tell the cause to a client without a valid token.
-      'Your session has expired, or your user was changed or deleted. Log in again to continue.'),
+      'Your session has expired, the member has restarted, or your user was changed or deleted. ' +
+      'Log in again to continue.'),
     field('User', name), field('Password', password), problem, submit);
   const dialog = h('dialog.login', {'aria-label': 'Log in', closedby: 'none'}, form);
   // Browsers that do not know "closedby" close the dialog with the Escape key.

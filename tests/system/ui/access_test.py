@@ -24,8 +24,11 @@ class Access(ConsoleCase):
         self.open("access")
         self.tab.sees(".notice", "Authentication is off")
         self.tab.sees(".users", "No users")
+        self.tab.sees(".notice", "Create the user root")
         self.ask("auth/user/add", name="root", password="root's")
+        self.tab.sees(".notice", "everything. Grant the role root")
         self.ask("auth/user/grant", user="root", role="root")
+        self.tab.sees(".notice", "everything. Run “quoratectl auth enable”")
         self.ask("auth/enable")
         type(self).token = token(self.member, "root", "root's")
         self.log_in("root")
@@ -82,6 +85,31 @@ class Access(ConsoleCase):
         self.ask("auth/disable")
         type(self).token = None
         self.ask("auth/user/delete", name="root")
+
+    def test_a_name_or_a_password_that_would_not_work_is_refused(self):
+        self.open("access")
+        self.tab.click("New user")
+        for name, password, problem in (
+                ("ann ", "pw", "Remove the blanks around the name."),
+                ("ann", "é" * 37, "A password cannot be longer than 72 bytes.")):
+            for field, text in (("name", name), ("password", password), ("again", password)):
+                self.tab.fill(f"[name={field}]", text)
+            self.tab.press("Enter")
+            self.tab.sees_exactly(".problem", [problem])
+        self.assertNotIn("users", self.ask("auth/user/list"))
+
+    def test_a_list_that_loses_its_last_page_shows_the_one_before(self):
+        roles = [f"role-{number:02}" for number in range(21)]
+        for role in roles:
+            self.ask("auth/role/add", name=role)
+        for role in roles[:-1]:
+            self.addCleanup(self.ask, "auth/role/delete", role=role)
+        self.open("access")
+        for page in (roles[10:20], roles[20:]):
+            self.tab.click("Next")
+            self.tab.sees_exactly(".roles strong", page)
+        self.ask("auth/role/delete", role=roles[-1])
+        self.tab.sees_exactly(".roles strong", roles[10:20])
 
     def test_the_lists_have_pages_and_show_any_name_and_range_as_text(self):
         role, shown = f"{MARKUP}\u202e", MARKUP + r"\xe2\x80\xae"

@@ -46,7 +46,7 @@ class Activity(ConsoleCase):
         self.tab.click("app/before")
         self.tab.sees("li:first-child .change", "Deleted")
 
-    def test_the_feed_says_where_a_compaction_or_a_flood_leaves_a_gap(self):
+    def test_the_feed_marks_a_gap_and_fills_that_of_a_flood(self):
         self.open("activity", folder="gaps/")
         self.tab.sees(".feed", "No recent changes")
         self.tab.click("Live")
@@ -62,15 +62,20 @@ class Activity(ConsoleCase):
         flood = [self.put("gaps/flood", "x" * 1_000_000) for _ in range(12)]
         self.tab.wait("the page knows the newest revision", lambda: flood[-1] == self.tab.run(
             "import('./api/pulse.js').then(({pulse}) => pulse.overview.revision)"))
+        self.tab.run("""new MutationObserver(() => {
+          window.gap ??= document.querySelector('li:first-child.gap')?.innerText;
+        }).observe(document.body, {subtree: true, childList: true})""")
         self.tab.click("Paused")
-        self.tab.sees("li:first-child.gap", "were skipped")
-        self.tab.wait("the feed goes on", lambda: self.put("gaps/later") and
-                      "gaps/later" in self.tab.texts(".feed li a"))
-        # The page has closed the watch in the middle of the flood, and has not asked for the rest.
-        self.assertIn(self.tab.texts(".feed li a").count("gaps/flood"), range(1, len(flood)))
+        self.assertIn("were skipped", self.tab.wait("a gap", lambda: self.tab.run("window.gap")))
+        self.put("gaps/later")
+        self.tab.sees_exactly(".feed li a", ["gaps/later", *["gaps/flood"] * 12, "gaps/key"])
+        self.tab.sees_exactly(".gap", [
+            "Changes may be missing here: that history has been compacted."])
         self.sees_watchers(1)
-        starts = [json.loads(body.splitlines()[0])["create_request"]["start_revision"]
-                  for url, body in self.tab.requests if url.endswith("/watch")]
+        # The live watch has not replayed the flood again. Only a search asks for the progress.
+        starts = [json.loads(body)["create_request"]["start_revision"]
+                  for url, body in self.tab.requests
+                  if url.endswith("/watch") and "progress_request" not in body]
         self.assertEqual([start for start in starts if start in flood], flood[:1])
 
     def test_times_are_local_or_unknown_and_a_folder_goes_back_to_one(self):

@@ -131,7 +131,7 @@ class Changes(ConsoleCase):
         self.tab.click("Restore…")
         self.tab.fill("input", "999999")
         self.tab.press("Enter")
-        self.tab.sees(".problem", "future revision")
+        self.tab.sees(".problem", "The store has not reached that revision")
         self.tab.fill("input", str(revision))
         self.tab.press("Enter")
         self.tab.sees("form", "creates 1 key, changes 1 key, and deletes 1 key")

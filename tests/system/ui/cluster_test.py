@@ -34,7 +34,7 @@ class Cluster(ConsoleCase):
 
         def charts_show_writes():
             self.put("load")
-            reads, writes, failed, median = self.tab.texts(".legend strong")[:4]
+            reads, writes, _, failed, median = self.tab.texts(".legend strong")[:5]
             return (reads, failed) == ("0", "0") and writes not in "0–" and median.endswith("s")
         self.tab.wait("the charts show writes and their latency", charts_show_writes)
         self.assertTrue(all(self.tab.each(".plot .line", "(line) => line.getAttribute('d')")))

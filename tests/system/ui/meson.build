@@ -1,7 +1,7 @@
 # The console: its files over HTTP, and the page in Chromium.
 foreach name : [
   'serving', 'cluster', 'findings', 'keys', 'changes', 'activity', 'access', 'login', 'many_keys',
-  'other_sites', 'current', 'retries', 'own_work', 'truth',
+  'other_sites', 'current', 'retries', 'own_work', 'truth', 'partial',
 ]
   test(
     'ui_' + name,

@@ -81,6 +81,65 @@ class Differences(ConsoleCase):
         self.history_of("json", '{"a":10,"b":20}', '{"a":11,"b":20}')
         self.assertEqual(self.tab.texts("li:first-child mark"), ["10", "11"])
 
+    def test_the_lines_of_a_large_table_share_one_budget(self):
+        old, new = ("\n".join(",".join(f"{row}x{at}" + ending * (at % 4 == 0) for at in range(800))
+                              for row in range(50)) for ending in ("a", "b"))
+        self.open("keys")
+        self.tab.sees(".health", "Healthy")
+        marks = self.tab.run(f"""import('./data/diff.js').then(({{diff}}) =>
+          diff({json.dumps(old)}, {json.dumps(new)}).map((line) => line.marks?.length))""")
+        # The first lines mark each changed cell, and the others all from the first to the last.
+        self.assertEqual(set(marks), {200, 1})
+
+    def test_a_warning_in_the_editor_is_in_sight(self):
+        def is_in_sight(selector):
+            return self.tab.each(selector, """(element) => {
+              const {x, y, width} = element.getBoundingClientRect();
+              return element.contains(document.elementFromPoint(x + width / 2, y + 5));
+            }""") == [True]
+
+        def value_of(word):
+            return json.dumps([f"{word} {number}" for number in range(30)], indent=0)
+        self.tab.resize(1280, 600)
+        self.history_of("long", value_of("old"))
+        self.tab.click("Edit")
+        self.tab.fill("textarea", value_of("mine") + "!")
+        for theirs in ("first", "second"):
+            self.tab.click("Review")
+            self.tab.sees(".notice", "The new value is not JSON")
+            self.assertTrue(is_in_sight(".notice"))
+            revision = self.put("long", value_of(theirs))
+            self.agree("Change 1 key")
+            self.tab.sees(".conflict", f"has changed at revision {revision},")
+            self.assertTrue(is_in_sight(".conflict .notice"))
+            self.tab.each(".dialog-body", "(e) => (e.scrollTop = e.scrollHeight)")
+            self.assertFalse(is_in_sight(".conflict .notice"))
+
+    def test_a_long_value_or_key_is_cut_between_characters(self):
+        key = "字" * 400
+        self.put(key, "字" * 11_000)
+        self.open("keys", key=key)
+        self.tab.sees_exactly("pre", ["字" * 10_667])
+        self.tab.sees_exactly(".heading h2", ["字" * 334 + "…"])
+
+    def test_a_hit_of_the_search_is_a_link_and_keeps_its_blanks(self):
+        self.put_all(["my hit here", "my hit "])
+        self.open("keys")
+        self.tab.fill("[type=search]", r"hit\x20")
+        self.tab.wait("the hits are there", lambda: self.tab.texts("mark"))
+        self.assertEqual(self.tab.each(".row", "(row) => [row.textContent, row.hash]"),
+                         [[r"my hit\x20", "#keys?key=my%20hit%20"],
+                          ["my hit here", "#keys?key=my%20hit%20here"]])
+
+    def test_a_restore_says_that_its_revision_is_compacted(self):
+        revision = self.put("gone/key", "old")
+        self.ask("kv/compaction", revision=self.put("gone/key", "new"))
+        self.open("keys", folder="gone/")
+        self.tab.click("Restore…")
+        self.tab.fill("input", str(revision))
+        self.tab.press("Enter")
+        self.tab.sees(".problem", "The history of that revision is compacted")
+
     def test_cancel_and_escape_ask_before_they_drop_an_edit(self):
         self.history_of("edited", "old")
         self.tab.click("Edit")
@@ -103,13 +162,50 @@ class Feed(ConsoleCase):
     names = ("alone",)
 
     def test_the_newest_change_comes_first_after_large_ones(self):
-        for number in range(45):
+        for number in range(100):
             self.member.put(f"large/{number}", "x" * 200_000)
         self.put("large/small")
         self.open("activity", folder="large/")
-        newest = ["large/small", *(f"large/{number}" for number in reversed(range(15, 45)))]
-        self.tab.wait("the newest are there", lambda: self.tab.texts(".feed li a")[:31] == newest)
-        self.assertNotIn("faster", self.tab.texts(".feed")[0])
+        self.tab.sees_exactly(".feed li a", [
+            "large/small", *(f"large/{number}" for number in reversed(range(100)))])
+        self.assertEqual(self.tab.texts(".gap"), [])
+
+    def test_the_search_for_older_changes_ends_at_its_budget(self):
+        for number in range(50):
+            self.member.put(f"huge/{number}", "x" * 1_000_000)
+        self.open("activity", folder="huge/")
+        self.tab.sees("li:last-child.gap", "too large")
+        self.assertIn(len(self.tab.texts(".feed li a")), range(40, 43))
+
+    def test_the_newest_changes_come_after_a_flood_during_a_pause(self):
+        for folder, count, size in (("few/", 45, 200_000), ("many/", 5000, 1000)):
+            with self.subTest(folder):
+                self.open("activity", folder=folder)
+                self.tab.sees(".feed", "No recent changes")
+                self.tab.click("Live")
+                self.sees_watchers(0)
+                keys = [f"{folder}{number}" for number in range(count)]
+                for key in keys:
+                    self.member.put(key, "x" * size)
+                revision = self.put(f"{folder}small")
+                self.tab.wait("the page knows the revision", lambda: revision == self.tab.run(
+                    "import('./api/pulse.js').then(({pulse}) => pulse.overview.revision)"))
+                self.tab.click("Paused")
+                self.tab.sees_exactly(".feed li a", [f"{folder}small", *reversed(keys)][:200])
+                self.assertEqual(self.tab.texts(".gap"), [])
+
+    def test_the_history_of_a_deleted_key_says_whether_changes_follow(self):
+        self.put("deleted/key")
+        self.ask("kv/deleterange", key=b64("deleted/key"))
+        self.open("activity", folder="deleted/")
+        self.tab.click("deleted/key")
+        self.tab.sees_exactly(".change .badge", ["Deleted", "Created"])
+        self.assertEqual(self.tab.texts(".later"), [])
+        self.tab.click("Live")
+        self.put("deleted/key")
+        self.ask("kv/deleterange", key=b64("deleted/key"))
+        self.tab.click("Paused")
+        self.tab.sees(".later", "are not shown")
 
     def test_older_changes_and_the_difference_of_one(self):
         self.put("beat/config", "first")
@@ -169,6 +265,24 @@ class Space(ConsoleCase):
         self.tab.sees(".lease-keys", "+2,099")
         self.ask("kv/deleterange", **prefix_range("leased/"))
         self.tab.sees_exactly(".lease-keys", ["No keys"])
+
+
+class Leases(ConsoleCase):
+    names = ("alone",)
+
+    def test_the_last_page_loses_its_lease_while_the_dialog_is_open(self):
+        for lease in range(101, 112):
+            self.ask("lease/grant", TTL=600, ID=lease)
+        self.open("cluster")
+        self.tab.click("Next")
+        self.tab.sees(".leases .card-foot", "6–10 of 11")
+        self.tab.click("Next")
+        self.tab.click(f"Revoke the lease {111:016x}")
+        self.tab.sees("h2", "Revoke the lease?")
+        self.ask("lease/revoke", ID=111)
+        self.agree("Revoke the lease")
+        self.tab.sees(".toast", "The lease has already expired or been revoked.")
+        self.tab.sees(".leases .card-foot", "6–10 of 10")
 
 
 class FullStore(ConsoleCase):

@@ -49,7 +49,9 @@ function nameField() {
   const input = h('input', {name: 'name', autofocus: true, ...PLAIN});
   const read = () => {
     if (input.value.trim() === '') throw new Error('Enter a name.');
-    return input.value.trim();
+    // A login takes the name as it is typed, so no dialog may change it.
+    if (input.value.trim() !== input.value) throw new Error('Remove the blanks around the name.');
+    return input.value;
   };
   return {element: field('Name', input), read};
 }

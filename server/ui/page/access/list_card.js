@@ -2,7 +2,7 @@
 // so the card reads the details of one page only.
 import {count} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
-import {PLAIN, emptyState, errorState, loading, pager} from '../widgets/parts.js';
+import {PLAIN, emptyState, errorState, loading, pager, withinPages} from '../widgets/parts.js';
 
 /** @typedef {import('../widgets/dom.js').Child} Child */
 
@@ -45,7 +45,7 @@ export class ListCard {
   /** @param {string[]} names  @returns {Promise<boolean>} success */
   take(names) {
     this.names = names;
-    return this.turnTo(this.first < this.matching.length ? this.first : 0);
+    return this.turnTo(withinPages(this.first, PAGE_ITEMS, this.matching.length));
   }
 
   /** @param {number} first  @returns {Promise<boolean>} success */

@@ -22,6 +22,8 @@ export class AccessView {
   isEnabled = true;
   /** False if the user sees only itself and its roles. */
   isRoot = false;
+  /** @type {string[] | null} The roles of the user root, if it exists and authentication is off. */
+  rolesOfRoot = null;
   /** @type {unknown} */
   error = null;
   reading = Promise.resolve();
@@ -49,6 +51,8 @@ export class AccessView {
     const revision = `${pulse.restarts} ${ofStore}`;
     if (revision === this.revision && isEnabled === this.isEnabled) return;
     const [users, roles] = await this.readNames();
+    this.rolesOfRoot =
+      !isEnabled && users.includes('root') ? (await readUser('root', this.options)).roles : null;
     this.isEnabled = isEnabled;
     const results = await Promise.all([this.users.take(users), this.roles.take(roles)]);
     this.revision = results.every(Boolean) ? revision : '';
@@ -117,9 +121,10 @@ export class AccessView {
   remarkOf() {
     if (this.error) return h('div.card', {}, errorState(this.error, () => this.refresh()));
     if (!this.isEnabled) {
+      const first = !this.rolesOfRoot ? 'Create the user root with the role root, and run' :
+        this.rolesOfRoot.includes('root') ? 'Run' : 'Grant the role root to the user root, and run';
       return notice({level: 'warning', title: 'Authentication is off',
-        advice: 'Everybody may do everything. Create the user root with the role root, and run ' +
-          '“quoratectl auth enable”.'});
+        advice: `Everybody may do everything. ${first} “quoratectl auth enable”.`});
     }
     return !this.isRoot &&
       h('p.muted', {}, 'These are your own roles. Only root sees and changes all users and roles.');

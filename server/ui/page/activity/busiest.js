@@ -1,13 +1,15 @@
 // The busiest prefixes and clients of this member, as `quoratectl top` shows them.
 import {readActivity} from '../api/cluster.js';
 import {repeat} from '../api/pace.js';
-import {PULSE_MS, pulse} from '../api/pulse.js';
+import {PULSE_MS} from '../api/pulse.js';
 import {isRoot, refreshRights} from '../api/rights.js';
 import {prefixRange} from '../data/ranges.js';
 import {folderLink, keyLink} from '../data/route.js';
 import {rounded, size} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
-import {bars, cardHead, emptyState, errorState, keyText, loading, table} from '../widgets/parts.js';
+import {
+  bars, cardHead, emptyState, errorState, keyText, loading, onMember, table,
+} from '../widgets/parts.js';
 
 /** @typedef {import('../api/cluster.js').Busiest} Busiest */
 
@@ -67,11 +69,9 @@ export class BusiestCards {
   }
 
   draw() {
-    const member = pulse.overview?.self?.name;
-    const where = () => member && h('span.muted', {}, `on ${member}`);
     show(this.prefixes,
-      cardHead('Busiest prefixes', where()), this.body(this.activity?.prefixes, prefixTable));
+      cardHead('Busiest prefixes', onMember()), this.body(this.activity?.prefixes, prefixTable));
     show(this.clients,
-      cardHead('Busiest clients', where()), this.body(this.activity?.clients, clientTable));
+      cardHead('Busiest clients', onMember()), this.body(this.activity?.clients, clientTable));
   }
 }

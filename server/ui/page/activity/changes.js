@@ -9,8 +9,8 @@ import {linkTo} from '../data/route.js';
 import {count, size} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
 import {
-  PLAIN, authorText, badge, button, emptyState, keyText, liveButton, loading, messageOf, notice,
-  timeText, valueText,
+  PLAIN, authorText, badge, button, emptyState, hiddenKeysNote, keyText, liveButton, loading,
+  messageOf, notice, timeText, valueText,
 } from '../widgets/parts.js';
 
 /** @typedef {import('../data/bytes.js').Bytes} Bytes */
@@ -176,6 +176,6 @@ export class ChangesCard {
     show(this.body,
       this.feed.hasGoneBack && notice({level: 'warning', title: 'The store went back',
         advice: 'It was probably restored from a snapshot. This list shows its present history.'}),
-      this.content(this.feed));
+      hiddenKeysNote(this.feed.prefix), this.content(this.feed));
   }
 }

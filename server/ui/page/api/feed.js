@@ -1,5 +1,6 @@
 // The newest changes of the keys below a prefix, from a watch. After a pause or a lost connection,
 // the feed goes on where it was. It leaves changes out only if it must, and then records a gap.
+// After a flood it goes on with the present, and fills the gap from the newest change backwards.
 // It begins anew if the user's rights change, or if the member restarts, perhaps from a snapshot.
 import {fromBase64} from '../data/bytes.js';
 import {keyRange, prefixRange, rangeFields, within} from '../data/ranges.js';
@@ -24,6 +25,8 @@ const RETRY_MS = 2000;
 const BURST_BYTES = 4_000_000;
 const BYTES_PER_MS = 100;
 const FLOOD_REST_MS = 3000;
+// A flood that goes on ends the next watch within this time, so the page does not read it all.
+const CALM_MS = 1000;
 
 /** @param {any} event */
 function changeOf({type, kv}) {
@@ -38,6 +41,9 @@ function changeOf({type, kv}) {
   };
 }
 
+/** @param {any[]} events of several ranges  @returns {Change[]} the oldest first */
+const changesOf = (events) => events.map(changeOf).sort((a, b) => a.revision - b.revision);
+
 /** @param {Change | Gap} item  @returns {number} a gap is newer than the changes of its revision */
 const ageOf = (item) => -item.revision - ('cause' in item ? 0.5 : 0);
 
@@ -51,7 +57,11 @@ export class Feed {
   floor = -1;
   /** After a flood: a revision that was left out. The next watch begins with the present. */
   leftOut = 0;
-  /** @type {PastChanges | null} */
+  /** The oldest revision that floods have skipped, until its search has ended. */
+  firstSkipped = Infinity;
+  /** @type {PastChanges | null} The search for the changes that floods have skipped. */
+  skipped = null;
+  /** @type {PastChanges | null} The search for the changes before the oldest item. */
   past = null;
   /** The `source` of the items. */
   begunWith = '';
@@ -88,6 +98,10 @@ export class Feed {
   /** Keeps more items. The next run searches for them. */
   extend() {
     this.limit *= 2;
+    this.searchBeforeOldest();
+  }
+
+  searchBeforeOldest() {
     const {revision} = this.items[this.items.length - 1];
     this.past = new PastChanges(this.ranges, revision, this.past?.compactRevision ?? 0);
   }
@@ -100,7 +114,8 @@ export class Feed {
     // Only a restart can take the store back. Otherwise the overview may just lag behind the watch.
     this.hasGoneBack ||= this.restarts !== pulse.restarts && revision < this.highest;
     Object.assign(this, {items: [], seen: new Map(), floor: revision, leftOut: 0, highest: revision,
-      isOpen: false, restarts: pulse.restarts, begunWith: this.source});
+      firstSkipped: Infinity, skipped: null, isOpen: false, restarts: pulse.restarts,
+      begunWith: this.source});
     this.past = new PastChanges(this.ranges, revision, compactRevision);
     this.onChange();
   }
@@ -127,6 +142,7 @@ export class Feed {
     if (this.source !== this.begunWith) this.begin(overview);
     if (this.leftOut > 0) {
       Object.assign(this, {floor: Math.max(revision, this.leftOut), leftOut: 0, seen: new Map()});
+      this.skipped = new PastChanges(this.ranges, this.floor, 0, this.firstSkipped);
     }
     const {ranges} = this;
     const round = childOf(signal);
@@ -152,12 +168,32 @@ export class Feed {
   }
 
   /** @param {AbortSignal} signal */
+  async fillGaps(signal) {
+    const {skipped} = this;
+    if (!skipped) return;
+    await sleep(CALM_MS, signal);
+    const hasRoom = () =>
+      this.items.filter(({revision}) => revision > skipped.last).length < this.limit;
+    while (!skipped.isComplete && !skipped.isTooLarge && hasRoom()) {
+      const events = await skipped.next(signal);
+      const wasFull = this.items.length === this.limit;
+      this.items = this.items.filter((item) =>
+        !('cause' in item && item.cause === 'flood' && item.revision >= skipped.last));
+      this.add(changesOf(events));
+      // The list has dropped its oldest changes, and now has room for one again.
+      if (wasFull && this.items.length < this.limit) this.searchBeforeOldest();
+    }
+    if (!signal.aborted) Object.assign(this, {skipped: null, firstSkipped: Infinity});
+  }
+
+  /** @param {AbortSignal} signal */
   async search(signal) {
+    await this.fillGaps(signal);
     const {past} = this;
     while (past && this.isSearching) {
       const events = await past.next(signal);
       if (past !== this.past) return;
-      this.add(events.map(changeOf).sort((a, b) => a.revision - b.revision));
+      this.add(changesOf(events));
       if (past.isTooLarge && !past.isComplete) this.add([{revision: past.last, cause: 'size'}]);
     }
   }
@@ -183,6 +219,7 @@ export class Feed {
       if (changes.length > 0 && !this.spend(bytes)) {
         this.add([{revision: Math.max(seenOf(id), this.items[0]?.revision ?? 0), cause: 'flood'}]);
         this.leftOut = changes[changes.length - 1].revision;
+        this.firstSkipped = Math.min(this.firstSkipped, ...ids.map((each) => seenOf(each) + 1));
         return FLOOD_REST_MS;
       }
       this.add(changes);

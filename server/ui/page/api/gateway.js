@@ -31,7 +31,7 @@ addEventListener('pageshow', ({persisted}) => persisted && location.reload());
 export class ApiError extends Error {
   /** @param {string} message  @param {number} code of gRPC; 0 if the server did not respond */
   constructor(message, code) {
-    super(message.replace(/^etcdserver: (mvcc: )?/, ''));
+    super(message.replace(/^(etcdserver: (mvcc: )?|auth: )/, ''));
     this.code = code;
     this.isDenied = code === 7;
     // A JWT also ends with the next change of users or roles.

@@ -13,21 +13,31 @@ const GROWTH = 4;
 // A watch sends whole values.
 const STRETCH_BYTES_MAX = 2_000_000;
 const BYTES_MAX = 40_000_000;
+const EVENT_BYTES = 100; // beside the key and the value
+
+/** @param {any[]} events */
+const bytesOf = (events) => events.reduce((sum, {kv: {key, value = ''}}) =>
+  sum + EVENT_BYTES + (key.length + value.length) / 4 * 3, 0);
 
 export class PastChanges {
   revisions = FIRST_REVISIONS;
+  /** Of the changes that were found. A stretch that is tried and given up does not count. */
   bytes = 0;
 
-  /** @param {Range[]} ranges  @param {number} last revision  @param {number} compactRevision */
-  constructor(ranges, last, compactRevision) {
+  /**
+   * @param {Range[]} ranges  @param {number} last revision  @param {number} compactRevision
+   * @param {number} oldest the revision at which the search ends
+   */
+  constructor(ranges, last, compactRevision, oldest = 1) {
     this.ranges = ranges;
+    this.oldest = oldest;
     /** The newest revision that has not been searched. */
     this.last = last;
     this.compactRevision = compactRevision;
   }
 
   get isComplete() {
-    return this.last < Math.max(this.compactRevision, 1);
+    return this.last < Math.max(this.compactRevision, this.oldest);
   }
 
   get isTooLarge() {
@@ -36,7 +46,7 @@ export class PastChanges {
 
   /** @param {AbortSignal} signal  @returns {Promise<any[]>} the events of the next stretch */
   async next(signal) {
-    const first = Math.max(this.last - this.revisions + 1, this.compactRevision, 1);
+    const first = Math.max(this.last - this.revisions + 1, this.compactRevision, this.oldest);
     const events = [];
     for (const range of this.ranges) {
       const watch = childOf(signal);
@@ -44,8 +54,10 @@ export class PastChanges {
       if (!found) return [];
       events.push(found);
     }
+    const bytes = bytesOf(events.flat());
+    this.bytes += bytes;
     this.last = first - 1;
-    this.revisions *= GROWTH;
+    if (bytes * GROWTH < STRETCH_BYTES_MAX) this.revisions *= GROWTH;
     return events.flat();
   }
 
@@ -59,8 +71,8 @@ export class PastChanges {
       {create_request: {...rangeFields(range), start_revision: first, fragment: true}},
       {progress_request: {}}];
     const found = [];
-    const bytesBefore = this.bytes;
-    for await (const {result, bytes} of stream('watch', requests, signal)) {
+    let bytes = 0;
+    for await (const {result} of stream('watch', requests, signal)) {
       if (result.compact_revision) {
         this.compactRevision = number(result.compact_revision);
         return null;
@@ -70,12 +82,16 @@ export class PastChanges {
       const events = list(result.events);
       const wanted = events.filter(({kv}) => number(kv.mod_revision) <= this.last);
       found.push(wanted);
-      this.bytes += bytes;
+      bytes += bytesOf(wanted);
       if (events.length === 0 || wanted.length < events.length) return found.flat();
-      if (this.isTooLarge) return null;
-      const left = this.last - number(events[events.length - 1].kv.mod_revision);
-      if (left > 0 && this.bytes - bytesBefore > STRETCH_BYTES_MAX) {
-        this.revisions = Math.ceil(left / 2);
+      const reached = number(events[events.length - 1].kv.mod_revision);
+      if (reached < this.last && bytes > STRETCH_BYTES_MAX) {
+        this.revisions = Math.ceil(Math.min(this.last - reached, reached - first + 1) / 2);
+        return null;
+      }
+      // One revision cannot be divided.
+      if (this.bytes + bytes > BYTES_MAX && bytes > STRETCH_BYTES_MAX) {
+        this.bytes += bytes;
         return null;
       }
     }

@@ -23,13 +23,16 @@ export const readableRanges = () => rights.readable;
 export const isRoot = () => rights.isRoot;
 
 /** @param {Range} range */
+export const mayRead = (range) => covers(rights.readable, range);
+
+/** @param {Range} range */
 export const mayWrite = (range) => covers(rights.writable, range);
 
 /**
  * A change compares the keys first, so it needs both permissions.
  * @param {Range} range
  */
-export const mayChange = (range) => covers(rights.readable, range) && mayWrite(range);
+export const mayChange = (range) => mayRead(range) && mayWrite(range);
 
 export const mayWriteAny = () => rights.writable.length > 0;
 

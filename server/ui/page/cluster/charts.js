@@ -7,7 +7,8 @@ import {latency, rounded, size} from '../data/units.js';
 import {Chart} from '../widgets/chart.js';
 import {h} from '../widgets/dom.js';
 
-const UNKNOWN = {reads: null, writes: null, failures: null, median: null, p99: null};
+const UNKNOWN =
+  {reads: null, writes: null, transactions: null, failures: null, median: null, p99: null};
 
 // The samples outlast a visit to the other view.
 /** @type {import('../widgets/chart.js').Sample[]} */
@@ -28,6 +29,7 @@ export class Charts {
   requests = new Chart('Requests per second', [
     {field: 'reads', label: 'Reads', colour: 'blue'},
     {field: 'writes', label: 'Writes', colour: 'teal'},
+    {field: 'transactions', label: 'Transactions', colour: 'amber'},
     {field: 'failures', label: 'Failed', colour: 'red', hidesZero: true},
   ], rounded, 5);
   latency = new Chart('Latency', [

@@ -9,7 +9,7 @@ import {keyLink} from '../data/route.js';
 import {count, counted, duration, leaseId} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
 import {
-  button, cardHead, emptyState, errorState, iconButton, keyText, loading, pager,
+  button, cardHead, emptyState, errorState, iconButton, keyText, loading, pager, withinPages,
 } from '../widgets/parts.js';
 import {confirmRevoke} from '../widgets/revoke.js';
 
@@ -111,7 +111,7 @@ export class LeasesCard {
   async readPage() {
     /** @type {string[]} */
     const ids = this.ids ?? [];
-    if (this.first >= ids.length) this.first = 0;
+    this.first = withinPages(this.first, PAGE_LEASES, ids.length);
     const {first} = this;
     const page = ids.slice(first, first + PAGE_LEASES);
     const leases = await Promise.all(page.map((id) => this.readOne(id)));

@@ -33,7 +33,9 @@ export function members({members: all, leader, self}, isOld) {
   /** @param {Member} member */
   const role = (member) => {
     if (isOld) return badge('Unknown');
-    if (!member.isConnected) return badge('Unreachable', 'bad');
+    if (!member.isConnected) {
+      return badge(member.clientUrls.length > 0 ? 'Unreachable' : 'Not started', 'bad');
+    }
     if (!member.isUp) return badge('No response', 'warning');
     if (member === leader) return badge('Leader', 'accent');
     if (member.isReadReplica) return badge('Read replica');

@@ -2,7 +2,7 @@
 import {pulse} from '../api/pulse.js';
 import {count, counted, duration, size} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
-import {cardHead, emptyState, loading, notice} from '../widgets/parts.js';
+import {cardHead, emptyState, loading, notice, onMember} from '../widgets/parts.js';
 import {SpaceCard} from '../widgets/space.js';
 import {backups} from './backups.js';
 import {Charts} from './charts.js';
@@ -34,7 +34,8 @@ function figures(overview, isOld) {
         `${up} of ${overview.members.length} up · `,
         alarms.length === 0 ? 'no alarms' : counted(alarms.length, 'alarm')),
     figure('Keys', count(keys),
-      `${counted(overview.watchers, 'watcher')} · ${counted(overview.leases, 'lease')}`),
+      `${counted(overview.leases, 'lease')} · ${counted(overview.watchers, 'watcher')} `,
+      onMember()),
     figure('Revision', count(revision),
       compactRevision > 0 ? `history since ${count(compactRevision)}` : 'never compacted'),
     figure('Data', size(bytesInUse), quota <= 0 ? 'no quota' : [

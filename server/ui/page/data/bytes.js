@@ -39,6 +39,13 @@ export function fromUtf8(bytes) {
 export const asText = (bytes) =>
   (/[\0-\x08\x0e-\x1a\x1c-\x1f]/.test(bytes) ? null : fromUtf8(bytes));
 
+/** @param {Bytes} bytes  @param {number} at  @returns {number} not within a UTF-8 character */
+export function boundary(bytes, at) {
+  const last = Math.min(at + 3, bytes.length);
+  while (at < last && (bytes.charCodeAt(at) & 0xc0) === 0x80) ++at;
+  return Math.min(at, bytes.length);
+}
+
 /** @param {string} byte */
 export const hexOf = (byte) => byte.charCodeAt(0).toString(16).padStart(2, '0');
 

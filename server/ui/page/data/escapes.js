@@ -8,8 +8,9 @@ import {byteOf, fromText, fromUtf8, hexOf} from './bytes.js';
 // One character, if it is valid, or else one byte.
 const BEYOND_ASCII =
   '[\\xc2-\\xdf][\\x80-\\xbf]|[\\xe0-\\xef][\\x80-\\xbf]{2}|[\\xf0-\\xf4][\\x80-\\xbf]{3}';
-// A key also escapes a blank at its end, and a backslash that would read as an escape.
-const IN_KEY = new RegExp(`${BEYOND_ASCII}|[^ -~]| $|\\\\(?=x[0-9a-fA-F]{2})`, 'g');
+// A key also escapes a backslash that would read as an escape, and a blank at its end.
+const WITHIN_KEY = new RegExp(`${BEYOND_ASCII}|[^ -~]|\\\\(?=x[0-9a-fA-F]{2})`, 'g');
+const IN_KEY = new RegExp(`${WITHIN_KEY.source}| $`, 'g');
 const IN_VALUE = new RegExp(`${BEYOND_ASCII}|[^ -~\\t\\n]`, 'g');
 const HIDDEN_IN_KEY = /[\p{Cc}\p{Cf}\p{Z}\p{Default_Ignorable_Code_Point}]/u;
 // Emoji and some scripts need the two joiners.
@@ -37,8 +38,9 @@ function runsOf(bytes, special, hidden) {
   return runs;
 }
 
-/** @param {Bytes} key */
-export const keyRuns = (key) => runsOf(key, IN_KEY, HIDDEN_IN_KEY);
+/** @param {Bytes} part of a key  @param {'ends' | 'goes on'} then what the key does after it */
+export const keyRuns = (part, then = 'ends') =>
+  runsOf(part, then === 'ends' ? IN_KEY : WITHIN_KEY, HIDDEN_IN_KEY);
 
 /** @param {Bytes} value */
 export const valueRuns = (value) => runsOf(value, IN_VALUE, HIDDEN_IN_VALUE);

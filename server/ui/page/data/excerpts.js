@@ -1,4 +1,5 @@
 // Finds the places where the lines of a diff have changed, and chooses what a long line shows.
+import {boundary} from './bytes.js';
 import {equalEnds, shortestEdits} from './edits.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
@@ -8,6 +9,8 @@ import {equalEnds, shortestEdits} from './edits.js';
 const LINE_BYTES_MAX = 2000;
 const CONTEXT_BYTES = 100;
 const EDITS_MAX = 1500;
+// What all lines of a diff may cost together. The time of a search is the square of its edits.
+const BUDGET = {squaredEdits: 2 * EDITS_MAX ** 2, comparedBytes: 400_000};
 // A word, or one character. A long run of letters, such as base64, is not a word.
 const TOKEN = /\b\w{1,40}\b|[\xc0-\xff][\x80-\xbf]{0,3}|[^]/g;
 // The search for a line's earlier form is limited to so many lines of a change, and so far away.
@@ -16,13 +19,6 @@ const DISTANCE_MAX = 20;
 const SAMPLES = 32;
 const SAMPLE_BYTES_MAX = 12;
 const LIKENESS_MIN = 0.3;
-
-/** @param {Bytes} bytes  @param {number} at  @returns {number} not within a UTF-8 character */
-function boundary(bytes, at) {
-  const last = Math.min(at + 3, bytes.length);
-  while (at < last && (bytes.charCodeAt(at) & 0xc0) === 0x80) ++at;
-  return Math.min(at, bytes.length);
-}
 
 /** @param {Excerpt[]} places in order  @returns {Excerpt[]} with those joined that nearly touch */
 function joined(places) {
@@ -46,13 +42,15 @@ function showPlaces(line, places) {
 
 /**
  * Marks and shows every change. If they are too many, all from the first to the last is one change.
- * @param {Line} removed  @param {Line} added
+ * @param {Line} removed  @param {Line} added  @param {typeof BUDGET} budget
  */
-function markChanges(removed, added) {
+function markChanges(removed, added, budget) {
   const [left, right] = [removed, added].map(({bytes}) => bytes.match(TOKEN) ?? []);
   const [head, tail] = equalEnds(left, right);
+  const most = Math.min(EDITS_MAX, Math.floor(Math.sqrt(budget.squaredEdits)));
   const edits = shortestEdits(
-    left.slice(head, left.length - tail), right.slice(head, right.length - tail), EDITS_MAX);
+    left.slice(head, left.length - tail), right.slice(head, right.length - tail), most);
+  budget.squaredEdits -= (edits?.length ?? most) ** 2;
   if (edits?.length === 0) return;
   for (const [line, tokens, side] of
     /** @type {const} */ ([[removed, left, 'left'], [added, right, 'right']])) {
@@ -76,25 +74,34 @@ function shareIn(one, other) {
   return found && found / Math.ceil(one.length / step);
 }
 
-/** @param {Line[]} change its removed and added lines. The most similar ones pair up first. */
-function pairUp(change) {
+/**
+ * The most similar lines pair up first. Without a budget, only lines at the same position do.
+ * @param {Line[]} change its removed and added lines  @param {typeof BUDGET} budget
+ */
+function pairUp(change, budget) {
   const [removed, added] = ['removed', 'added'].map((wanted) =>
     change.filter(({kind}) => kind === wanted).slice(0, PAIRED_LINES_MAX));
-  const pairs = removed.flatMap((old, at) =>
-    added.slice(Math.max(0, at - DISTANCE_MAX), at + DISTANCE_MAX).map((fresh) => ({old, fresh,
-      likeness: (shareIn(old.bytes, fresh.bytes) + shareIn(fresh.bytes, old.bytes)) / 2})));
+  const pairs = removed.flatMap((old, at) => {
+    const distance = budget.comparedBytes > 0 ? DISTANCE_MAX : 0;
+    return added.slice(Math.max(0, at - distance), at + distance + 1).map((fresh) => {
+      budget.comparedBytes -= old.bytes.length + fresh.bytes.length;
+      return {old, fresh,
+        likeness: (shareIn(old.bytes, fresh.bytes) + shareIn(fresh.bytes, old.bytes)) / 2};
+    });
+  });
   for (const {old, fresh, likeness} of pairs.sort((a, b) => b.likeness - a.likeness)) {
-    if (likeness >= LIKENESS_MIN && !old.marks && !fresh.marks) markChanges(old, fresh);
+    if (likeness >= LIKENESS_MIN && !old.marks && !fresh.marks) markChanges(old, fresh, budget);
   }
 }
 
 /** @param {Line[]} lines of a diff */
 export function addExcerpts(lines) {
   for (const line of lines) showPlaces(line, [[0, LINE_BYTES_MAX - CONTEXT_BYTES]]);
+  const budget = {...BUDGET};
   let begin = 0;
   for (let at = 0; at <= lines.length; ++at) {
     if (['removed', 'added'].includes(lines[at]?.kind)) continue;
-    pairUp(lines.slice(begin, at));
+    pairUp(lines.slice(begin, at), budget);
     begin = at + 1;
   }
 }

@@ -2,12 +2,14 @@
 
 /** @typedef {import('../api/cluster.js').Activity} Activity */
 /**
- * @typedef {{reads: number, writes: number, failures: number,
+ * @typedef {{reads: number, writes: number, transactions: number, failures: number,
  *            median: number | null, p99: number | null}} Rates
  */
 
 const READS = ['Range', 'RangeStream', 'v2 GET'];
-const WRITES = ['Put', 'DeleteRange', 'Txn', 'v2 PUT', 'v2 POST', 'v2 DELETE'];
+const WRITES = ['Put', 'DeleteRange', 'v2 PUT', 'v2 POST', 'v2 DELETE'];
+// The counters do not tell whether a transaction writes.
+const TRANSACTIONS = ['Txn'];
 
 /**
  * Interpolates within the bucket, as Prometheus does.
@@ -35,15 +37,17 @@ export function ratesBetween(before, after) {
       .reduce((sum, method) => sum + counter(method), 0));
     return is - was;
   };
-  const both = [...READS, ...WRITES];
-  const [reads, writes] = [READS, WRITES].map((names) => growth(names, (m) => m.requests));
-  const failures = growth(both, (m) => m.failures);
-  const counts = [...after.bounds, Infinity].map((_, at) => growth(both, (m) => m.counts[at] ?? 0));
+  const all = [...READS, ...WRITES, ...TRANSACTIONS];
+  const [reads, writes, transactions] =
+    [READS, WRITES, TRANSACTIONS].map((names) => growth(names, (m) => m.requests));
+  const failures = growth(all, (m) => m.failures);
+  const counts = [...after.bounds, Infinity].map((_, at) => growth(all, (m) => m.counts[at] ?? 0));
   const seconds = after.seconds - before.seconds;
-  if (seconds <= 0 || Math.min(reads, writes, failures, ...counts) < 0) return null;
+  if (seconds <= 0 || Math.min(reads, writes, transactions, failures, ...counts) < 0) return null;
   return {
     reads: reads / seconds,
     writes: writes / seconds,
+    transactions: transactions / seconds,
     failures: failures / seconds,
     median: quantile(counts, after.bounds, 0.5),
     p99: quantile(counts, after.bounds, 0.99),

@@ -62,8 +62,8 @@ export function createKey(folder, onChange) {
       const seconds = ttl.value.trim() === '' ? 0 : parseDuration(ttl.value);
       const outcome = await confirmWrite({
         verb: 'Create', keys: 1, path: key,
-        details: [await preview('', value),
-          seconds > 0 && h('p', {}, `The key expires after ${duration(seconds)}.`)],
+        details: [seconds > 0 && h('p', {}, `The key expires after ${duration(seconds)}.`),
+          await preview('', value)],
       }, () => create(key, value, seconds), 'Created 1 key.');
       if (outcome instanceof Conflict) {
         throw new Error(`This key exists already${outcome.isRetry ?
@@ -120,16 +120,18 @@ export function editKey(kv, onChange) {
       }
       const outcome = await confirmWrite({
         verb: seen ? 'Change' : 'Create', keys: 1, path: key,
-        details: [await preview(old, value),
-          lease !== null && h('p', {}, 'The key keeps its lease.'),
+        // A long difference would push what follows it out of sight.
+        details: [lease !== null && h('p', {}, 'The key keeps its lease.'),
           parseJson(old) && !parseJson(value) && notice({level: 'warning',
-            title: 'The new value is not JSON', advice: 'The old one was.'})],
+            title: 'The new value is not JSON', advice: 'The old one was.'}),
+          await preview(old, value)],
       }, () => write([{key, seenRevision: modRevision, value, lease, keepsLease: lease !== null}]),
       'Saved 1 key.');
       if (outcome instanceof Conflict) {
         // The user knows the new state only once it is shown.
         const [current] = (await readRange(keyRange(key), {})).kvs;
         show(conflict, await conflictOf(kv, current, outcome));
+        conflict.scrollIntoView();
         seen = current;
       }
       if (outcome !== true) return false;

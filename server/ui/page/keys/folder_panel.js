@@ -1,7 +1,7 @@
 // The details of a folder, or of all keys.
 import {ApiError} from '../api/gateway.js';
 import {readRange} from '../api/reads.js';
-import {mayChange, readableRanges, refreshRights} from '../api/rights.js';
+import {mayChange, mayRead, readableRanges, refreshRights} from '../api/rights.js';
 import {prefixRange, within} from '../data/ranges.js';
 import {count} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
@@ -55,7 +55,8 @@ export class FolderPanel {
 
   draw() {
     const {folder, counted, error, onChange} = this;
-    const isAllowed = mayChange(prefixRange(folder));
+    const range = prefixRange(folder);
+    const isAllowed = mayChange(range);
     this.space.element.hidden = !counted;
     show(this.head,
       heading('folder', folder, counted && [
@@ -63,7 +64,7 @@ export class FolderPanel {
         folder !== '' && counted.keys > 0 &&
           changeButton('Delete', 'delete', isAllowed, () => deleteFolder(folder, onChange)),
       ]),
-      counted ? facts([['Keys', count(counted.keys)],
+      counted ? facts([[mayRead(range) ? 'Keys' : 'Readable keys', count(counted.keys)],
         ['At revision', count(counted.revision)]]) :
         error ? errorState(error, () => this.refresh()) : loading());
   }

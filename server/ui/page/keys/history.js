@@ -30,6 +30,8 @@ export class History {
   diffs = new Map();
   /** @type {number | undefined} The key's mod revision now, if it exists. */
   current;
+  /** The revision of the key's newest change, which may be its deletion; 0 if it has none. */
+  newest = 0;
   wanted = PAGE_CHANGES;
   readFor = 0;  // what `wanted` was at the last read
   readUnder = '';  // the circumstances() of the last read
@@ -55,15 +57,12 @@ export class History {
     const now = circumstances();
     const isValid = wanted === this.readFor && now === this.readUnder && !this.error;
     const shown = isValid ? this.found?.changes[0] : undefined;
-    if (shown && [current, until].includes(shown.modRevision)) {
-      this.draw();
-      return true;
-    }
     try {
-      // A deleted key has no mod revision. Its newest change tells whether anything is new.
-      if (!current && shown?.isDeletion) {
-        const {changes: [newest]} = await readHistory(this.key, 1, this.signal, until);
-        if (newest?.modRevision === shown.modRevision) return true;
+      this.newest =
+        current ?? (await readHistory(this.key, 1, this.signal)).changes[0]?.modRevision ?? 0;
+      if (shown && [this.newest, until].includes(shown.modRevision)) {
+        this.draw();
+        return true;
       }
       // The last change that is shown needs the one before it.
       const found = await readHistory(this.key, wanted + 1, this.signal, until);
@@ -131,7 +130,7 @@ export class History {
     const {changes, compactRevision} = this.found;
     const compacted = compactRevision > 0 && changes[changes.length - 1]?.version !== 1 &&
       h('p.muted', {}, `The history before revision ${count(compactRevision)} is compacted.`);
-    const newest = this.until > 0 && changes[0]?.modRevision !== (this.current ?? 0) &&
+    const newest = this.until > 0 && this.newest > this.until &&
       h('p.muted.later', {}, `Changes after revision ${count(this.until)} are not shown. `,
         h('a', {href: linkTo({view: 'keys', key: this.key, tab: 'history'})}, 'Show the newest'));
     if (changes.length === 0) {

@@ -4,7 +4,7 @@ import {folderLink, keyLink} from '../data/route.js';
 import {count} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
 import {icon} from '../widgets/icons.js';
-import {keyText, messageOf} from '../widgets/parts.js';
+import {keyPartText, keyText, messageOf} from '../widgets/parts.js';
 
 /** @typedef {import('./listing.js').Listing} Listing */
 /** @typedef {import('./listing.js').Row} Row */
@@ -27,9 +27,14 @@ function nameOf({key, parent: {prefix, contains}}) {
   // A long key loses its beginning, so that the match stays in sight.
   const from = at > 24 ? key.indexOf('/', at - 20) : -1;
   const isCut = from > 0 && from < at;
-  return [isCut && '…', keyText(key.slice(isCut ? from : 0, at)), h('mark', {}, keyText(contains)),
-    keyText(key.slice(at + contains.length))];
+  const rest = key.slice(at + contains.length);
+  return [isCut && '…', keyPartText(key.slice(isCut ? from : 0, at), 'goes on'),
+    h('mark', {}, keyPartText(contains, rest ? 'goes on' : 'ends')), keyText(rest)];
 }
+
+/** @param {Row} row */
+const linkOf = ({kind, key}) =>
+  (kind === 'key' ? keyLink(key) : kind === 'folder' ? folderLink(key) : null);
 
 export class Tree {
   canvas = h('div.rows');
@@ -87,8 +92,10 @@ export class Tree {
   rowElement(row, at) {
     const {kind, depth, parent} = row;
     const indent = 6 + Math.min(depth, INDENTS_MAX) * INDENT_PX;
-    return h('div.row', {
+    return h('a.row', {
       id: `row-${at}`,
+      href: linkOf(row),
+      tabindex: -1,
       class: [`${kind}-row`, at === this.cursorAt && 'cursor', row.hasChanged && 'changed']
         .filter(Boolean).join(' '),
       style: {top: `${at * ROW_PX}px`, height: `${ROW_PX}px`, paddingLeft: `${indent}px`},
@@ -96,8 +103,13 @@ export class Tree {
       'aria-level': depth + 1,
       'aria-expanded': kind === 'folder' && String(row.isOpen),
       'aria-selected': String(isSame(this.selected, row)),
-      // The rows may have moved since the user pressed this one.
-      onclick: () => this.activate(this.rows.findIndex((other) => isSame(row, other))),
+      onclick: (/** @type {MouseEvent} */ event) => {
+        this.element.focus({preventScroll: true});
+        if (event.ctrlKey || event.metaKey || event.shiftKey) return; // opens a tab or a window
+        event.preventDefault();
+        // The rows may have moved since the user pressed this one.
+        this.activate(this.rows.findIndex((other) => isSame(row, other)));
+      },
     },
     h('span.twist', {}, kind === 'folder' && icon('chevron')),
     kind === 'more' &&
@@ -146,7 +158,7 @@ export class Tree {
       return void row.parent.inTurn(() => row.parent.beginAt('')).then(() => this.update());
     }
     if (row.kind === 'folder') this.toggle(row);
-    location.hash = row.kind === 'folder' ? folderLink(row.key) : keyLink(row.key);
+    location.hash = linkOf(row) ?? '';
   }
 
   /** @param {KeyboardEvent} event */

@@ -1,6 +1,6 @@
 // Shows a value as text, formatted JSON, YAML, or hexadecimal. Kubernetes' objects show as YAML.
 import {decode, mayBeObject} from '../api/objects.js';
-import {asText, hexDump, toArray} from '../data/bytes.js';
+import {asText, boundary, hexDump, toArray} from '../data/bytes.js';
 import {coloured, syntaxOf} from '../data/colours.js';
 import {hasCrlf} from '../data/editable.js';
 import {printKey} from '../data/escapes.js';
@@ -105,6 +105,7 @@ export class ValueView {
     const forms = formsOf(kv.value, yaml);
     const form = forms.has(this.chosen) ? this.chosen : [...forms.keys()][0];
     const bytes = forms.get(form) ?? '';
+    const end = form === 'Hex' ? this.bytesShown : boundary(bytes, this.bytesShown);
     /** @param {object} change */
     const redraw = (change) => Object.assign(this, change).draw(kv, decoded);
     show(this.element,
@@ -115,9 +116,8 @@ export class ValueView {
       warningOf('This value cannot be decoded', problem),
       warningOf('Partly decoded', warnings.join('; ')),
       h('pre', {class: form.toLowerCase(), tabindex: 0, 'aria-label': 'Value'},
-        contentOf(form, bytes.slice(0, this.bytesShown))),
-      bytes.length > this.bytesShown && button(
-        `Show more (${size(bytes.length - this.bytesShown)} left)`,
+        contentOf(form, bytes.slice(0, end))),
+      bytes.length > end && button(`Show more (${size(bytes.length - end)} left)`,
         () => redraw({bytesShown: this.bytesShown * 4})));
   }
 }

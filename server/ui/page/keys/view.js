@@ -9,7 +9,9 @@ import {foldersOf} from '../data/ranges.js';
 import {count} from '../data/units.js';
 import {h, show} from '../widgets/dom.js';
 import {icon} from '../widgets/icons.js';
-import {button, emptyState, errorState, liveButton, loading} from '../widgets/parts.js';
+import {
+  button, emptyState, errorState, hiddenKeysNote, liveButton, loading,
+} from '../widgets/parts.js';
 import {createKey} from './editor.js';
 import {FolderPanel} from './folder_panel.js';
 import {KeyPanel} from './key_panel.js';
@@ -25,6 +27,7 @@ export class KeysView {
   state = h('div.tree-state');
   v2Hint = h('p.v2-hint', {}, 'This store has v2 keys, which are not shown here. Read them with ',
     h('code', {}, 'ETCDCTL_API=2 quoratectl ls -r'), ', or at ', h('code', {}, '/v2/keys'), '.');
+  note = h('div');
   foot = h('div.card-foot');
   details = h('section.card.details', {'aria-label': 'Details'});
   /** @type {KeyPanel | FolderPanel | undefined} */
@@ -41,7 +44,7 @@ export class KeysView {
       h('section.card.browser', {},
         h('div.tools', {}, h('div.search', {}, icon('search'), this.search, h('kbd', {}, '/')),
           this.create),
-        this.state, this.tree.element, this.v2Hint, this.foot),
+        this.state, this.tree.element, this.v2Hint, this.note, this.foot),
       this.details);
     this.listen();
     this.root.unfold().then(() => this.draw());
@@ -168,6 +171,7 @@ export class KeysView {
 
   drawFoot() {
     this.v2Hint.hidden = !pulse.overview?.hasV2Keys;
+    show(this.note, hiddenKeysNote(''));
     const {entries, next, contains, error} = this.tree.listing;
     const isLive = this.running.follow !== null;
     const found = contains && entries && `${count(entries.length)}${next ? ' or more' : ''} found`;

@@ -1,7 +1,7 @@
-// A line chart of the last minutes. The pointer reads earlier values.
+// A line chart of the member's last minutes. The pointer reads earlier values.
 import {duration} from '../data/units.js';
 import {h, show, svg} from './dom.js';
-import {cardHead} from './parts.js';
+import {cardHead, onMember} from './parts.js';
 
 /** @typedef {{ms: number} & Record<string, number | null>} Sample */
 /** @typedef {{field: string, label: string, colour: string, hidesZero?: boolean}} Series */
@@ -58,7 +58,7 @@ export class Chart {
 
     show(this.element,
       cardHead(this.title,
-        pointed && h('span.muted', {}, `${duration((now - read.ms) / 1000)} ago`)),
+        pointed ? h('span.muted', {}, `${duration((now - read.ms) / 1000)} ago`) : onMember()),
       h('div.legend', {}, this.series.map(({field, label, colour}) => {
         const value = read?.[field] ?? null;
         return h('div', {class: colour}, h('span.muted', {}, h('span.dot'), label),

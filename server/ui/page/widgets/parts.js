@@ -1,7 +1,10 @@
 // The small parts that all views share.
 import {ApiError} from '../api/gateway.js';
-import {fromText} from '../data/bytes.js';
+import {pulse} from '../api/pulse.js';
+import {mayRead} from '../api/rights.js';
+import {boundary, fromText} from '../data/bytes.js';
 import {keyRuns, valueRuns} from '../data/escapes.js';
+import {prefixRange} from '../data/ranges.js';
 import {printTime} from '../data/times.js';
 import {count} from '../data/units.js';
 import {h} from './dom.js';
@@ -16,9 +19,15 @@ const KEY_BYTES_SHOWN = 1000;
 const runNodes = (runs) =>
   runs.map(({text, isEscape}) => (isEscape ? h('span.escape', {}, text) : text));
 
+/** @param {Bytes} part of a key  @param {'ends' | 'goes on'} then what the key does after it */
+export function keyPartText(part, then) {
+  const end = boundary(part, KEY_BYTES_SHOWN);
+  return h('bdi.key', {dir: 'ltr'},
+    runNodes(keyRuns(part.slice(0, end), then)), end < part.length && '…');
+}
+
 /** @param {Bytes} key */
-export const keyText = (key) => h('bdi.key', {dir: 'ltr'},
-  runNodes(keyRuns(key.slice(0, KEY_BYTES_SHOWN))), key.length > KEY_BYTES_SHOWN && '…');
+export const keyText = (key) => keyPartText(key, 'ends');
 
 /** @param {Bytes} value */
 export const valueText = (value) => runNodes(valueRuns(value));
@@ -50,6 +59,14 @@ export const authorText = ({author, user}) => (author === 'USER' ?
   h('span.author', {title: 'User'}, keyText(fromText(user))) :
   h('i.author.muted', {}, AUTHORS[author] ?? 'user unknown'));
 
+/** Labels figures that are not those of the whole cluster. */
+export const onMember = () =>
+  pulse.overview?.self && h('span.muted.member-name', {}, `on ${pulse.overview.self.name}`);
+
+/** @param {Bytes} prefix of the keys that are listed, counted or measured */
+export const hiddenKeysNote = (prefix) => !mayRead(prefixRange(prefix)) &&
+  h('p.hidden-keys.muted', {}, 'Only keys that you may read are included.');
+
 /** @param {unknown} error  @returns {string} a message */
 export function messageOf(error) {
   if (error instanceof ApiError && error.isDenied) return 'Your roles do not allow this.';
@@ -58,6 +75,11 @@ export function messageOf(error) {
       'which is 1.5 MiB by default.';
   }
   const message = error instanceof Error ? error.message : String(error);
+  // Clients compare these two texts with etcd's, so the server cannot reword them.
+  if (/is a future revision$/.test(message)) return 'The store has not reached that revision.';
+  if (/revision has been compacted$/.test(message)) {
+    return 'The history of that revision is compacted. Only a backup has it.';
+  }
   return message.replace(/^[a-z]/, (first) => first.toUpperCase()).replace(/[^.]$/, '$&.');
 }
 
@@ -138,6 +160,13 @@ export const touched = (lines, total = lines.length) => h('ul.touched', {},
 export const bars = (amounts, most) => h('div.bar', {}, Object.entries(amounts).map(
   ([tone, each]) => each > 0 &&
     h('span', {class: tone, style: {width: `${100 * each / most}%`}})));
+
+/**
+ * @param {number} first  @param {number} step  @param {number} total
+ * @returns {number} `first`, or the first item of the last page if the list has become too short
+ */
+export const withinPages = (first, step, total) =>
+  Math.min(first, Math.max(0, Math.ceil(total / step) - 1) * step);
 
 /**
  * The foot of a list with several pages.

@@ -7,26 +7,36 @@ import {h} from './dom.js';
 import {keyText, touched} from './parts.js';
 
 const KEYS_NAMED = 8;
+const HAS_ENDED = 'The lease has already expired or been revoked.';
 
 /**
  * @param {string} id  @param {import('../data/bytes.js').Bytes[]} keys that the user has seen
- * @returns {Promise<boolean>} false if the lease is gone already
+ * @returns {() => Promise<string>} tries to revoke the lease, and resolves with the report
  */
-async function revoke(id, keys) {
-  // The API has no condition for a revocation, so this check comes just before it.
+function revoker(id, keys) {
   const shown = new Set(keys);
-  if ((await readLease(id, true)).keys.some((key) => !shown.has(key))) {
-    throw new Error('Nothing was revoked. The lease has new keys. Cancel, and start again.');
-  }
-  return revokeLease(id).then(() => true,
-    (error) => !/lease not found/.test(error.message) && explainUnconfirmed(error));
+  let hasTried = false;
+  return async () => {
+    // The API has no condition for a revocation, so this check comes just before it.
+    const lease = await readLease(id, true);
+    if (lease.hasEnded && !hasTried) return HAS_ENDED;
+    if (lease.keys.some((key) => !shown.has(key))) {
+      throw new Error('Nothing was revoked. The lease has new keys. Cancel, and start again.');
+    }
+    hasTried = true;
+    return revokeLease(id).then(() => 'Revoked the lease.', (error) => {
+      if (!/lease not found/.test(error.message)) explainUnconfirmed(error);
+      return 'The lease is gone already. An earlier try may have revoked it.';
+    });
+  };
 }
 
 /** @param {string} id  @param {() => unknown} onChange */
 async function readAndConfirm(id, onChange) {
   const {hasEnded, keys} = await readLease(id, true);
-  if (hasEnded) throw new Error('The lease has already expired or been revoked.');
+  if (hasEnded) throw new Error(HAS_ENDED);
   keys.sort();
+  const revoke = revoker(id, keys);
   const action = keys.length === 0 ? 'Revoke the lease' :
     `Revoke the lease and delete ${counted(keys.length, 'key')}`;
   await openForm({
@@ -39,8 +49,7 @@ async function readAndConfirm(id, onChange) {
     action,
     isDangerous: true,
     async submit() {
-      toast(await revoke(id, keys) ? 'Revoked the lease.' :
-        'The lease is gone already. An earlier try may have revoked it.');
+      toast(await revoke());
       onChange();
     },
   });

@@ -3,13 +3,15 @@
 import {readUsage} from '../api/cluster.js';
 import {circumstances} from '../api/follow.js';
 import {pulse} from '../api/pulse.js';
-import {refreshRights, rightsVersion} from '../api/rights.js';
+import {mayRead, refreshRights, rightsVersion} from '../api/rights.js';
+import {prefixRange} from '../data/ranges.js';
 import {folderLink, keyLink} from '../data/route.js';
 import {count, duration, size} from '../data/units.js';
 import {h, show} from './dom.js';
 import {icon} from './icons.js';
 import {
-  bars, button, cardHead, crumbs, emptyState, errorState, iconButton, keyText, loading, table,
+  bars, button, cardHead, crumbs, emptyState, errorState, hiddenKeysNote, iconButton, keyText,
+  loading, table,
 } from './parts.js';
 
 /** @typedef {import('../data/bytes.js').Bytes} Bytes */
@@ -166,7 +168,10 @@ export class SpaceCard {
     const {entries, total} = this.usage;
     const age = this.last.store !== stateOfStore() && h('span.age', {},
       `Measured ${duration((performance.now() - this.last.beginMs) / 1000)} ago; may be old.`);
-    if (entries.length === 0) return emptyState('folder', 'Nothing takes space here', age);
+    if (entries.length === 0) {
+      return emptyState('folder', mayRead(prefixRange(this.folder)) ? 'Nothing takes space here' :
+        'No keys that you may read', age);
+    }
     const rest = allBytes(total) - entries.reduce((sum, each) => sum + allBytes(each), 0);
     return [
       table(['Name', '', 'Keys>', 'Current>', 'History>'],
@@ -186,6 +191,6 @@ export class SpaceCard {
           crumbs(this.folder, (folder, name) => this.folderLink(folder, name))),
         iconButton('refresh', 'Measure again', () => this.measure(this.folder)),
       ]),
-      this.body());
+      hiddenKeysNote(this.folder), this.body());
   }
 }

@@ -5,7 +5,6 @@ scripts/bench --breadth builds the programs and calls this file.
 """
 
 import argparse
-import dataclasses
 import datetime
 import json
 import os
@@ -15,9 +14,8 @@ import tempfile
 import time
 from pathlib import Path
 
-import figures_pages
 import machine
-from breadth.costs import FLOOR_FACTOR, table_of, worst_first
+from breadth.costs import summary_of, table_of, worst_first
 from breadth.survey import Survey
 from compare import contenders_of, etcd_of
 from path_options import add_paths, program
@@ -25,7 +23,6 @@ from results import QUIET_SHARE
 from servers import Contender
 from support.clients import messages
 
-PUBLISHED_ROWS = 10
 EXAMPLES = """examples:
   scripts/bench --breadth                          all rows, beside etcd or a floor
   scripts/bench --breadth --seed 7 --only export   other inputs, and only some rows
@@ -51,16 +48,12 @@ def parse_options() -> argparse.Namespace:
     add("--runs", type=int, default=3, metavar="N",
         help="timed runs of each row; 0 takes only the counts; default: %(default)s")
     add("--json", type=Path, metavar="FILE", help="for the results; default: a new file in --dir")
-    add("--write", action="store_true", help="put the worst rows into docs/performance.md")
     add_paths(parser, "for data and results; default: build/bench")
     options = parser.parse_args()
     if options.runs < 0:
         parser.error("--runs must be at least 0")
     if options.json and not options.json.parent.is_dir():
         parser.error(f"--json: there is no directory {options.json.parent}")
-    if options.write and (options.baseline or options.only or not options.runs):
-        parser.error("--write needs a full comparison with etcd: "
-                     "leave out --baseline, --only and --runs 0")
     if not (options.etcd or options.baseline):
         parser.error("name a server to compare with: --etcd or --baseline")
     return options
@@ -79,9 +72,7 @@ def caption_of(survey: Survey, others_share: float) -> str:
     if "build/static" not in survey.ours.server:
         caption += "The programs were not the static ones, which start faster.\n"
     if survey.other.name == "etcd":
-        missed = sum(result.excess() > 1 for result in survey.results)
-        caption += (f"Of {len(survey.results)} rows, {missed} cost more than etcd, or more than "
-                    f"{FLOOR_FACTOR} times their floor.\n")
+        caption += summary_of(survey.results)
     if survey.runs and others_share > QUIET_SHARE:
         caption += (f"**The machine was loaded: other programs used {others_share:.0%} of its CPU "
                     "time. Rely only on the counts.**\n")
@@ -103,9 +94,7 @@ def main() -> None:
         sys.exit(f"no row has {' or '.join(options.only)} in its name; leave out --only to see all")
     results, caption = worst_first(survey.results), caption_of(survey, others.read())
     file = options.json or options.dir / time.strftime("breadth-%Y%m%d-%H%M%S.json")
-    file.write_text(json.dumps([
-        {"title": each.title(), "ratios": each.ratios(), **dataclasses.asdict(each)}
-        for each in results]), encoding="utf-8")
+    file.write_text(json.dumps([each.to_json() for each in results]), encoding="utf-8")
     print(caption, table_of(results), sep="\n")
     for title in survey.new_rows:
         print(f"The baseline cannot run {title}.")
@@ -113,9 +102,6 @@ def main() -> None:
         print(f"failed: {title}: {failure}", file=sys.stderr)
     if survey.failures:
         sys.exit("some rows failed, see above. Measure them again with --only")
-    if options.write:
-        figures_pages.replace_between_markers(
-            figures_pages.ALL, "breadth", f"{caption}\n{table_of(results[:PUBLISHED_ROWS])}")
 
 
 if __name__ == "__main__":

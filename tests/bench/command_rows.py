@@ -16,7 +16,8 @@ from support.encoding import b64
 SECTION = "whole commands"
 GET, BUILT_GET = "get command, static program", "get command, built by scripts/run"
 MTLS_GET = "get command with mTLS, CPU time"
-SAVE, STATUS, RESTORE = "snapshot save", "snapshot status", "restore until it serves"
+SAVE, STATUS = "snapshot save", "snapshot status"
+RESTORE, SERVES = "snapshot restore", "restore until it serves"
 MILLION = "a million keys"
 # Both stores hold about as many bytes. Large transactions fill them quickly.
 STORES = {MILLION: Store(1_000_000, 256, puts_per_txn=125),
@@ -70,13 +71,14 @@ def measure_mtls_get(bench: Bench) -> Iterator[Sample]:
     yield Sample(MTLS_GET, took, "ms")
 
 
-def restore_seconds(bench: Bench, file: str, keys: int) -> float:
-    """From the start of the restore until a server on its data has served a read."""
+def restore_seconds(bench: Bench, file: str, keys: int) -> tuple[float, float]:
+    """The command's time, and that from its start until a server on its data has served a read."""
     contender = bench.cluster.contender
     with Member(contender, bench.cluster.directory, "restored") as member:
         begun = time.monotonic()
-        bench.run(contender.restorer, "snapshot", "restore", file, f"--data-dir={member.data}",
-                  f"--name={member.name}", *member.cluster_flags([member]))
+        restored = bench.run(contender.restorer, "snapshot", "restore", file,
+                             f"--data-dir={member.data}", f"--name={member.name}",
+                             *member.cluster_flags([member]))
         member.spawn_in([member])
         member.await_ready()
         took = time.monotonic() - begun
@@ -85,22 +87,25 @@ def restore_seconds(bench: Bench, file: str, keys: int) -> float:
     shutil.rmtree(member.data)
     if not found or int(found.get("count", 0)) != keys:
         raise Failure(f"{contender.name} has not restored {keys} keys: {found}")
-    return took
+    return restored.seconds, took
 
 
 def snapshots(size: str, store: Store) -> Scenario:
-    names = save, status, restore = [f"{command}, {size}" for command in (SAVE, STATUS, RESTORE)]
+    commands = (SAVE, STATUS, RESTORE, SERVES) if size == MILLION else (SAVE, STATUS, SERVES)
+    names = [f"{command}, {size}" for command in commands]
 
     def measure(bench: Bench) -> Iterator[Sample]:
         cluster, file = bench.cluster, bench.cluster.directory / "snapshot.db"
         saved = bench.run(cluster.contender.client, f"--endpoints={cluster.members[0].endpoint}",
                           "snapshot", "save", str(file))
-        yield Sample(save, saved.seconds, "s")
         cluster.settle()
         checked = bench.run(cluster.contender.restorer, "snapshot", "status", str(file))
-        yield Sample(status, checked.seconds, "s")
-        yield Sample(restore, restore_seconds(bench, str(file), bench.size(store.keys)), "s")
+        seconds = {SAVE: saved.seconds, STATUS: checked.seconds}
+        seconds[RESTORE], seconds[SERVES] = restore_seconds(bench, str(file),
+                                                            bench.size(store.keys))
         file.unlink()
+        for command, name in zip(commands, names):
+            yield Sample(name, seconds[command], "s")
     return Scenario(SECTION, 1, [Step("; ".join(names), measure)], store.fill, repetitions=3,
                     budget_seconds=50)
 

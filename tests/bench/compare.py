@@ -7,49 +7,53 @@ scripts/bench builds the programs and calls this file. docs/performance.md descr
 import argparse
 import dataclasses
 import datetime
+import functools
+import hashlib
+import json
 import os
 import re
 import resource
+import shutil
 import signal
 import subprocess
 import sys
 import tempfile
 import time
+import traceback
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
-import cluster_rows
-import command_rows
 import cost_rows
-import defrag_rows
 import detail
 import figures_pages
 import job_rows
 import machine
-import overload_rows
-import pod_rows
-import server_rows
+import published_run
 import size_rows
-import zone_rows
 from path_options import add_paths, program
 from results import Results
-from scenario import Effort, Runner, Scenario
+from scenario import Effort, Runner, Scenario, Step
 from servers import Contender, Failure
+
+Part = tuple[str, Callable[[], None]]  # a title, and the function that adds its results
 
 BUILT_CLIENT = "ctl/quoratectl"  # in a build directory
 # These run only with --only.
-LONG_SECTIONS = (*detail.huge_store.SECTIONS, *job_rows.SECTIONS, *job_rows.CLUSTER_SECTIONS,
+LONG_SECTIONS = (*detail.huge_store.SECTIONS, *(each.section for each in job_rows.LONG_SCENARIOS),
                  cost_rows.CADENCE_SECTION, size_rows.LARGEST.section)
 EXAMPLES = """examples:
-  scripts/bench --etcd /opt/etcd/etcd --write   measure, and update the pages: 45 minutes
-  scripts/bench --etcd /opt/etcd/etcd --sizes   up to a million keys: five minutes
+  scripts/bench --etcd /opt/etcd/etcd --write   measure all tables, and update the pages: an hour
+  scripts/bench --etcd /opt/etcd/etcd --write --only pods   repeat a part of that run
   scripts/bench --only "whole commands"         get, and the snapshot commands: three minutes
-  scripts/bench --only pods                     Kubernetes' load at full speed: three minutes
-  scripts/bench --only "v2 on" --write          measure and publish v2, with an etcd before 3.6
-  scripts/bench --costs                         CPU time, disk writes and zones: 23 minutes
+  scripts/bench --only "cost of"                CPU time and disk writes: 22 minutes
   scripts/bench --only cadence                  the costs with a compaction every 5 min: 20 minutes
-  scripts/bench --only "store of"               an operator's jobs, on stores of up to 8 GB
+  scripts/bench --only "v2 on"                  v2, with an etcd before 3.6
+  scripts/bench --only "store of 8 GB"          an operator's jobs; also "store of 10", and
+                                                "cluster of" for three members
+  scripts/bench --only "20 GB"                  only Quorate; needs 65 GB of disk
   scripts/bench --only "puts, 300" --quick      a first look at some rows
   scripts/bench --baseline /tmp/quorate-before  did a change cost speed? two minutes
+  scripts/bench --breadth --help                each call and command, through every interface
   scripts/bench --long-run --help               an hour of Kubernetes' load, with verdicts
   scripts/bench --from build/bench/published.json --write   draw the pages again
 """
@@ -71,23 +75,23 @@ def parse_options() -> argparse.Namespace:
     add("--runs", type=int, metavar="N", help="of each row; default: 2 to 7")
     add("--random-pods", action="store_true", help="pods whose values do not compress")
     add("--sizes", action="store_true", help="only reads and lists by the size of the store")
-    add("--costs", action="store_true", help="only the costs of fixed loads, and the zones")
     add("--all", action="store_true", help="also the detailed rows, which are not published")
     add("--quick", action="store_true", help="small stores and short loads: only a rough idea")
     add("--gigabytes", type=float, default=Effort.gigabytes, metavar="N",
         help='the store of --only "large cluster", on each of three members; default: %(default)s')
-    add("--write", action="store_true", help="update README.md, docs/performance.md and the chart")
+    add("--write", action="store_true",
+        help="also measure the worst features, and update README.md, docs/performance.md and the "
+        "chart. With --only, repeat parts of the last such run, which must be of the same programs")
     add("--from", dest="saved", type=Path, metavar="JSON", help="show these earlier results")
     add_paths(parser, "for data and results; default: build/bench. Rows of disk writes need a "
               "block device without other writers")
     options = parser.parse_args()
-    if options.write and (options.quick or options.baseline or options.random_pods):
-        parser.error("--write needs a full comparison with etcd: "
-                     "leave out --quick, --baseline and --random-pods")
+    if options.write and any((options.quick, options.baseline, options.random_pods, options.sizes,
+                              options.all)):
+        parser.error("--write needs the published comparison with etcd: "
+                     "leave out --quick, --baseline, --random-pods, --sizes and --all")
     if options.runs is not None and options.runs < 1:
         parser.error("--runs must be at least 1")
-    if options.costs and (options.sizes or options.only):
-        parser.error("--costs chooses the rows: leave out --sizes and --only")
     if options.gigabytes < 0.001:
         parser.error("--gigabytes must be at least 0.001")
     if not (options.etcd or options.baseline or options.saved):
@@ -143,101 +147,123 @@ def contenders_of(options: argparse.Namespace) -> list[Contender]:
                                       str(figures_pages.ROOT / "build/release" / BUILT_CLIENT))]
 
 
+def digest_of(program_path: str) -> str:
+    return hashlib.sha256(Path(shutil.which(program_path)).read_bytes()).hexdigest()
+
+
+def is_named(options: argparse.Namespace, title: str) -> bool:
+    return any(words in title for words in options.only)
+
+
+def steps_of(options: argparse.Namespace, scenario: Scenario) -> Sequence[Step]:
+    if options.only:
+        named = [step for step in scenario.steps
+                 if is_named(options, f"{scenario.section}: {step.name}")]
+        if not options.write:
+            return named
+        # A step's figure depends on the steps before it, so a published scenario runs whole.
+        return scenario.steps if named and scenario.is_published else []
+    if options.sizes:
+        return scenario.steps
+    if options.baseline and not options.all:
+        return [step for step in scenario.steps if step.is_chief]
+    is_wanted = scenario.is_published or (options.all and scenario.section not in LONG_SECTIONS)
+    return scenario.steps if is_wanted else []
+
+
 def scenarios_of(options: argparse.Namespace, has_v2: bool) -> list[Scenario]:
     wanted = []
-    usual = (cluster_rows.SCENARIOS + overload_rows.SCENARIOS + server_rows.SCENARIOS
-             + pod_rows.SCENARIOS + command_rows.SCENARIOS + cost_rows.SCENARIOS
-             + zone_rows.SCENARIOS + detail.SCENARIOS + defrag_rows.SCENARIOS
-             + size_rows.SCENARIOS + [size_rows.LARGEST] + job_rows.SCENARIOS)
+    usual = (published_run.SCENARIOS + detail.SCENARIOS + size_rows.SCENARIOS + [size_rows.LARGEST]
+             + job_rows.LONG_SCENARIOS)
     for scenario in size_rows.SCENARIOS if options.sizes else usual:
-        if options.only:
-            steps = [step for step in scenario.steps
-                     if any(words in f"{scenario.section}: {step.name}" for words in options.only)]
-        elif options.costs:
-            steps = list(scenario.steps) if scenario.section in figures_pages.COST_SECTIONS else []
-        elif options.sizes:
-            steps = list(scenario.steps)
-        elif options.baseline and not options.all:
-            steps = [step for step in scenario.steps if step.is_chief]
-        else:
-            is_wanted = options.all or scenario.is_published
-            is_long = scenario.section in LONG_SECTIONS
-            steps = list(scenario.steps) if is_wanted and not is_long else []
-        if steps and (has_v2 or not scenario.needs_v2):
+        if (steps := steps_of(options, scenario)) and (has_v2 or not scenario.needs_v2):
             repetitions = min(2, scenario.repetitions) if options.quick else scenario.repetitions
             wanted.append(dataclasses.replace(
                 scenario, steps=steps, repetitions=options.runs or repetitions,
                 is_compared=scenario.is_compared or bool(options.baseline)))
-    if not wanted:
-        sys.exit(f'no row that both servers can run has {" or ".join(options.only)} in its name: '
-                 "docs/performance.md lists the rows"
-                 + ("" if has_v2 else ". Those of v2 need an etcd before 3.6"))
     return wanted
 
 
-def measure(runner: Runner, scenarios: list[Scenario], file: Path) -> bool:
-    """Tries a scenario that fails once more. Returns true if all gave their figures."""
-    others = machine.OthersShare()
-    begun = deadline = time.monotonic()
-    is_complete = True
+def measure_features(options: argparse.Namespace, results: Results) -> None:
+    """In a process of its own, which counts its children's CPU time and loads its own messages."""
+    file = options.dir / "breadth.json"
+    paths = [f"--{name}={path}" for name in ("etcd", "etcdctl", "quorate", "quoratectl", "load",
+                                             "dir") if (path := getattr(options, name))]
+    command = [sys.executable, "-B", Path(__file__).with_name("breadth_run.py"), *paths,
+               f"--json={file}"]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as survey:
+        try:
+            survey.wait()
+        finally:
+            survey.terminate()  # unlike a kill, this lets it end its servers
+    if survey.returncode != 0:
+        raise Failure(f"breadth_run.py ended with status {survey.returncode}")
+    results.features = json.loads(file.read_text(encoding="utf-8"))
+
+
+def parts_of(options: argparse.Namespace, scenarios: list[Scenario], runner: Runner) -> list[Part]:
+    parts, deadline = [], time.monotonic()
     for scenario in scenarios:
         deadline += scenario.budget_seconds
+        parts.append((scenario.title, functools.partial(runner.run, scenario, deadline)))
+    if options.write and (not options.only or is_named(options, published_run.FEATURES)):
+        parts.append((published_run.FEATURES, lambda: measure_features(options, runner.results)))
+    return parts
+
+
+def measure(parts: list[Part], results: Results, file: Path) -> bool:
+    """Tries a part that fails once more. Returns true if all gave their figures."""
+    others, earlier_share = machine.OthersShare(), results.others_share
+    begun, is_complete = time.monotonic(), True
+    for title, run in parts:
         for _ in range(2):
-            print(f"{time.monotonic() - begun:3.0f} s  {scenario.section}: "
-                  + "; ".join(step.name for step in scenario.steps), file=sys.stderr, flush=True)
+            print(f"{time.monotonic() - begun:3.0f} s  {title}", file=sys.stderr, flush=True)
             try:
-                runner.run(scenario, deadline)
+                run()
                 break
-            except (Failure, OSError, subprocess.SubprocessError) as failure:
-                print(f"  failed: {failure}", file=sys.stderr, flush=True)
+            except Exception:  # whatever ends one part must not cost the others
+                print(f"  failed: {traceback.format_exc()}", file=sys.stderr, flush=True)
         else:
             is_complete = False
-        runner.results.others_share = others.read()
-        runner.results.save(file)
+        results.others_share = max(earlier_share, others.read())
+        results.save(file)
     print(f"{time.monotonic() - begun:3.0f} s  done. Other programs used "
-          f"{runner.results.others_share:.0%} of the CPU time. The samples are in {file}.",
+          f"{results.others_share:.0%} of the CPU time. The samples are in {file}.",
           file=sys.stderr)
     return is_complete
-
-
-def publish(results: Results) -> None:
-    if results.is_quick or results.contenders[0] != "etcd" or not results.published().rows:
-        sys.exit("--write needs the results of a full comparison with etcd")
-    figures_pages.write(results)
-    print("updated the figures in README.md and docs/", file=sys.stderr)
 
 
 def compare(options: argparse.Namespace) -> None:
     directory = options.dir.resolve()
     directory.mkdir(parents=True, exist_ok=True)
     contenders = contenders_of(options)
-    scenarios = scenarios_of(options, all(each.has_v2 for each in contenders))
+    has_v2 = all(each.has_v2 for each in contenders)
     results = Results([each.name for each in contenders], [each.version for each in contenders],
                       datetime.date.today().isoformat(), machine.hardware(directory),
-                      is_quick=options.quick)
-    published, earlier = directory / "published.json", None
-    has_own_table = all(each.section in figures_pages.OWN_RUNS for each in scenarios)
-    if options.write and (options.only or options.costs or options.sizes) and not has_own_table:
-        earlier = Results.read(published) if published.exists() else None
-        if not (earlier and earlier.has_same_subject(results)):
-            sys.exit("--write with some rows renews a run from today with the same programs, and "
-                     "there is none: leave out --only, --costs and --sizes")
+                      is_quick=options.quick,
+                      programs=[digest_of(each.server) for each in contenders])
     effort = (Effort(time=0.25, size=0.1) if options.quick
               else Effort(time=0.6) if options.baseline else Effort())
     effort = dataclasses.replace(effort, gigabytes=options.gigabytes,
                                  has_random_pods=options.random_pods)
-    file = directory / time.strftime("results-%Y%m%d-%H%M%S.json")
+    file = directory / ("published.json" if options.write
+                        else time.strftime("results-%Y%m%d-%H%M%S.json"))
     with tempfile.TemporaryDirectory(prefix="data-", dir=directory) as data:
         runner = Runner(contenders, options.load, options.quoratectl, Path(data), effort, results)
-        is_complete = measure(runner, scenarios, file)
-    print(figures_pages.report_of(results), end="")
-    if options.write and not has_own_table:
-        results = earlier.updated(results) if earlier else results
-        results.save(published)
-    if not is_complete:
-        sys.exit("some rows failed, see above. Measure them again with --only")
+        parts = parts_of(options, scenarios_of(options, has_v2), runner)
+        if not parts:
+            sys.exit(f'no {"published " if options.write else ""}row that both servers can run has '
+                     f'{" or ".join(options.only)} in its name: docs/performance.md lists the rows'
+                     + ("" if has_v2 else ". Those of v2 need an etcd before 3.6"))
+        if options.write and options.only:
+            runner.results = published_run.reopened(file, results, dict(parts))
+        print(published_run.subject_of(runner.results), file=sys.stderr)
+        is_complete = measure(parts, runner.results, file)
+    print(figures_pages.report_of(runner.results), end="")
     if options.write:
-        publish(results)
+        published_run.publish(runner.results)
+    elif not is_complete:
+        sys.exit("some rows failed, see above. Measure them again with --only")
 
 
 def main() -> None:
@@ -251,7 +277,7 @@ def main() -> None:
         results = Results.read(options.saved)
         print(figures_pages.report_of(results), end="")
         if options.write:
-            publish(results)
+            published_run.publish(results)
     except KeyboardInterrupt:
         sys.exit("scripts/bench: interrupted")
     except OSError as error:

@@ -193,5 +193,5 @@ SCENARIOS = [
     Scenario(SECTION, 3, [Step(WRITTEN, measure_written), Step(LISTED, measure_lists)],
              repetitions=3, is_fresh=True, has_tls=True, budget_seconds=90),
     Scenario(CADENCE_SECTION, 1, [Step(CADENCE.name, CADENCE.measure_second_cycle)],
-             repetitions=1, is_fresh=True, has_tls=True),
+             repetitions=1, is_fresh=True, has_tls=True, is_published=False),
 ]

@@ -1,7 +1,5 @@
 """Shows results as Markdown, and writes them into the pages. docs/performance.md has the tables of
-one run under one caption, and README.md quotes a few of its rows. Three tables have runs and
-captions of their own: v2 needs an older etcd, and Kubernetes' cadence and the operator's jobs take
-long."""
+one run under one caption, and README.md quotes a few of its rows."""
 
 import dataclasses
 import re
@@ -10,32 +8,24 @@ from pathlib import Path
 import cluster_rows
 import command_rows
 import cost_rows
-import defrag_rows
 import job_page
 import job_rows
-import server_rows
-import size_page
-import size_rows
 import zone_rows
+from breadth import costs
 from chart import chart_of
 from results import OVERLOADED, SATURATED, STALLED, Results, Row, median_with_spread, comparison_of
 
 ROOT = Path(__file__).resolve().parents[2]
 ALL, SHORT = ROOT / "docs/performance.md", ROOT / "README.md"
-CHART, SIZES_CHART = ROOT / "docs/performance.svg", ROOT / "docs/sizes.svg"
+CHART = ROOT / "docs/performance.svg"
 
 # The README shows the first row with each of these names. The last is a loss by design.
 HEADLINES = ("puts, 300 clients", "reads, 300 clients", "memory of a member", cost_rows.WRITTEN)
-COST_SECTIONS = (cost_rows.SECTION, zone_rows.SECTION)
-SIZE_SECTIONS = tuple(each.section for each in size_rows.SCENARIOS)
 # The other sections stand between the markers "figures".
-OWN_MARKERS = {**dict.fromkeys(COST_SECTIONS, "costs"), **dict.fromkeys(SIZE_SECTIONS, "sizes"),
-               defrag_rows.SECTION: "defrag", server_rows.V2_SECTION: "v2",
-               command_rows.SECTION: "commands", cost_rows.CADENCE_SECTION: "cadence",
-               **dict.fromkeys(job_rows.SECTIONS, "jobs")}
-OWN_RUNS = (server_rows.V2_SECTION, cost_rows.CADENCE_SECTION, *job_rows.SECTIONS)
-# A clear loss, in a table with a verdict or in the table of sizes.
-LOSS = re.compile(r" worse \||\(0\.\d×\)")
+OWN_MARKERS = {command_rows.SECTION: "commands", cost_rows.SECTION: "costs",
+               zone_rows.SECTION: "costs", **{each.section: "jobs" for each in job_rows.SCENARIOS}}
+LOSS = re.compile(r" worse \|")  # a clear one; the jobs are single runs, and have no verdict
+WORST_FEATURES = 10
 
 MARKS = {SATURATED: "†", OVERLOADED: "‡", STALLED: "§"}
 FOOTNOTES = {
@@ -139,24 +129,25 @@ def readme_figures() -> str:
 
 
 def parts_of(results: Results) -> dict[str, Results]:
-    """The published rows by their markers."""
+    """The rows by their markers."""
     parts: dict[str, list[Row]] = {}
-    for row in results.published().rows:
+    for row in results.rows:
         parts.setdefault(OWN_MARKERS.get(row.section, "figures"), []).append(row)
     return {name: dataclasses.replace(results, rows=part) for name, part in parts.items()}
 
 
+def features_of(results: Results) -> str:
+    features = costs.worst_first(map(costs.Result.from_json, results.features))
+    return f"{costs.summary_of(features)}\n{costs.table_of(features[:WORST_FEATURES])}"
+
+
 def write(results: Results) -> None:
-    for name, part in parts_of(results).items():
-        text = with_footnotes(job_page.table_of(part)) if name == "jobs" else tables_of(part)
-        if name == "figures":
-            replace_between_markers(ALL, "caption", caption_of(results) + "\n")
-            CHART.write_text(chart_of(part), encoding="utf-8")
-        elif name == "sizes":
-            text = with_footnotes(size_page.table_of(part))
-            SIZES_CHART.write_text(size_page.chart_of(part), encoding="utf-8")
-        elif part.rows[0].section in OWN_RUNS:
-            subject, _, _, *warnings = caption_of(results).splitlines()
-            text = "\n".join([subject, *warnings, "", text])
+    """Requires: the results have all published rows, in the order of the page."""
+    parts = parts_of(results)
+    texts = {name: tables_of(part) for name, part in parts.items()}
+    texts |= {"caption": caption_of(results) + "\n", "breadth": features_of(results),
+              "jobs": job_page.table_of(parts["jobs"]) + "\n"}
+    for name, text in texts.items():
         replace_between_markers(ALL, name, text)
+    CHART.write_text(chart_of(parts["figures"]), encoding="utf-8")
     replace_between_markers(SHORT, "figures", readme_figures())

@@ -1,16 +1,26 @@
 """Tests how scripts/bench turns samples into tables and a chart. Starts no server."""
 
+import argparse
+import contextlib
 import dataclasses
+import io
+import re
+import shlex
+import shutil
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 from xml.etree import ElementTree
 
 import cluster_rows
 import command_rows
+import compare
 import cost_rows
+import figures_pages
 import job_page
-import size_page
+import published_run
+from breadth.costs import Cost, Result
 from chart import PLOT_LEFT, PLOT_RIGHT, WIDTH, chart_of
 from figures_pages import (HEADLINES, LOSS, caption_of, headlines, parts_of, readme_figures,
                            report_of, tables_of)
@@ -19,23 +29,22 @@ from long_checks import Period, Record, checks_of
 from results import (OVERLOADED, SATURATED, Results, Sample, median_with_spread, number,
                      comparison_of)
 from scenario import Outcome
-from size_rows import LISTS, READS
 
 SVG = "{http://www.w3.org/2000/svg}"
 
 
 def empty():
     return Results(["etcd", "Quorate"], ["etcd 3.7.1", "Quorate at commit abc1234"], "2030-01-02",
-                   "2 cores; a write and sync takes 0.2 ms")
+                   "2 cores; a write and sync takes 0.2 ms", programs=["e1", "a1"])
 
 
-def add(results, name, unit, etcd, quorate, notes=(), section="three members", is_published=True):
+def add(results, name, unit, etcd, quorate, notes=(), section="three members", scenario=""):
     """`notes` belong to etcd's first samples."""
     for index, value in enumerate(etcd):
         note = notes[index] if index < len(notes) else ""
-        results.add(section, is_published, "etcd", Sample(name, value, unit, note))
+        results.add(section, scenario, "etcd", Sample(name, value, unit, note))
     for value in quorate:
-        results.add(section, is_published, "Quorate", Sample(name, value, unit))
+        results.add(section, scenario, "Quorate", Sample(name, value, unit))
     return results
 
 
@@ -102,9 +111,9 @@ class Reports(unittest.TestCase):
                                           ("save, CPU time of the members", "s", [7], [7]),
                                           ("save, longest wait of a put", "ms", [500], [20]),
                                           ("start", "s", [], [1])):
-            add(results, name, unit, etcd, quorate, section="store of 8 GB")
+            add(results, name, unit, etcd, quorate, section="store of 0.8 GB")
         self.assertEqual(job_page.table_of(parts_of(results)["jobs"]).splitlines(), [
-            "| job | 8 GB: s | put, ms |", "|---|---:|---:|",
+            "| job | 0.8 GB: s | put, ms |", "|---|---:|---:|",
             "| save | 3.00 (9.00) | 20.0 (500) |", "| start | 1.00 |  |"])
 
     def test_a_report_marks_a_quick_run(self):
@@ -141,9 +150,8 @@ class Reports(unittest.TestCase):
         results = add(empty(), HEADLINES[0], "/s", [1], [2])
         add(results, "level", "s", [1, 3], [2, 4])
         add(results, "slower", "s", [1], [2], section=command_rows.SECTION)
-        sizes = size_page.table_of(add(empty(), "fewer", "/s", [2], [1], section="10 keys"))
-        self.assertRegex(headlines("", tables_of(results) + sizes),
-                         r"etcd is ahead in these: \*slower\*; \*fewer\*\.\n$")
+        add(results, "fewer", "/s", [2], [1], section=cost_rows.SECTION)
+        self.assertRegex(readme_of(results), r"etcd is ahead in these: \*slower\*; \*fewer\*\.\n$")
 
     def test_a_count_of_zero_has_a_verdict_but_no_ratio(self):
         results = add(empty(), "none", "count", [0, 0], [0, 0])
@@ -160,7 +168,6 @@ class Reports(unittest.TestCase):
         results = add(empty(), HEADLINES[0], "/s", [1], [2])
         add(results, "get", "ms", [1], [2], section=command_rows.SECTION)
         add(results, "disk", "MB", [1], [2], section=cost_rows.SECTION)
-        add(results, "detail", "MB", [1], [2], is_published=False)
         self.assertEqual({marker: [row.name for row in part.rows]
                           for marker, part in parts_of(results).items()},
                          {"figures": [HEADLINES[0]], "commands": ["get"], "costs": ["disk"]})
@@ -184,22 +191,90 @@ class Saved(unittest.TestCase):
             results.save(Path(directory, "results.json"))
             self.assertEqual(Results.read(Path(directory, "results.json")), results)
 
-    def test_details_are_not_published(self):
-        results = add(add(empty(), "a", "s", [1], [1]), "b", "s", [1], [1], is_published=False)
-        self.assertEqual([row.name for row in results.published().rows], ["a"])
 
-    def test_newer_rows_replace_older_ones_in_place(self):
-        older = add(add(empty(), "a", "s", [1], [1]), "b", "s", [2], [2])
-        rows = older.updated(add(empty(), "a", "s", [3], [3])).rows
-        self.assertEqual([(row.name, row.values["etcd"]) for row in rows], [("a", [3]), ("b", [2])])
+class PublishedRun(unittest.TestCase):
+    """Works on copies of the pages."""
 
-    def test_runs_of_other_programs_or_days_do_not_mix(self):
-        def is_same(**changes):
-            return empty().has_same_subject(dataclasses.replace(empty(), **changes))
-        self.assertTrue(is_same(hardware="2 cores; a write and sync takes 0.3 ms"))
-        self.assertFalse(is_same(hardware="4 cores; a write and sync takes 0.2 ms"))
-        self.assertFalse(is_same(date="2030-01-03"))
-        self.assertFalse(is_same(versions=["etcd 3.4.23", "Quorate at commit abc1234"]))
+    def setUp(self):
+        directory = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.file = directory / "published.json"
+        for name in ("ALL", "SHORT", "CHART"):
+            copy = Path(shutil.copy(getattr(figures_pages, name), directory))
+            self.enterContext(mock.patch.object(figures_pages, name, copy))
+        self.enterContext(contextlib.redirect_stderr(io.StringIO()))
+
+    def measured(self, results, titles, value=1):
+        """Adds one row for each part."""
+        for scenario in published_run.SCENARIOS:
+            if scenario.title in titles:
+                add(results, f"row {published_run.TITLES.index(scenario.title)}", "s", [2], [value],
+                    section=scenario.section, scenario=scenario.title)
+        if published_run.FEATURES in titles:
+            results.features = [Result(f"work {cpu_ms}", "gRPC", "small", Cost(cpu_ms, 1, 1, 1),
+                                       "etcd", False, Cost(10, 1, 1, 1)).to_json()
+                                for cpu_ms in range(1, 13)]
+        return results
+
+    def pages(self):
+        return [page.read_text(encoding="utf-8")
+                for page in (figures_pages.ALL, figures_pages.SHORT, figures_pages.CHART)]
+
+    def parts(self, *only):
+        options = argparse.Namespace(write=True, only=only, sizes=False, all=False, quick=False,
+                                     baseline=None, runs=None)
+        scenarios = compare.scenarios_of(options, has_v2=True)
+        return scenarios, [title for title, _ in compare.parts_of(options, scenarios, mock.Mock())]
+
+    def test_one_run_renews_every_figure_of_the_pages(self):
+        markers = re.findall(r"<!-- (\w+): begin", self.pages()[0])
+        for name in markers:
+            figures_pages.replace_between_markers(figures_pages.ALL, name, "outdated\n")
+        self.assertEqual(self.parts()[1], published_run.TITLES)
+        self.measured(empty(), published_run.TITLES).save(self.file)
+        published_run.publish(Results.read(self.file))
+        self.assertNotIn("outdated", self.pages()[0])
+        for page in self.pages():
+            self.assertEqual(re.findall(r"at commit (\w+)", page), ["abc1234"])
+        features = figures_pages.shown_in(figures_pages.ALL, "breadth")
+        self.assertIn("Of 12 rows, 2 cost more than etcd", features)
+        self.assertEqual(re.findall(r"work (\d+)", features), list(map(str, range(12, 2, -1))))
+
+    def test_a_failed_part_holds_back_all_tables_until_it_is_repeated(self):
+        for failed in published_run.TITLES:
+            before = self.pages()
+            self.measured(empty(), set(published_run.TITLES) - {failed}).save(self.file)
+            with self.assertRaises(SystemExit) as ended:
+                published_run.publish(Results.read(self.file))
+            self.assertEqual(self.pages(), before)
+            _, words = shlex.split(ended.exception.code.partition("--write")[2])
+            self.assertEqual(self.parts(words)[1], [failed])
+            published_run.publish(
+                self.measured(published_run.reopened(self.file, empty(), [failed]), [failed]))
+            numbers = [int(each) for each in re.findall(r"\| row (\d+)", self.pages()[0])]
+            self.assertEqual(numbers, list(range(len(published_run.TITLES) - 1)))
+
+    def test_a_repeated_part_replaces_its_samples(self):
+        first = published_run.TITLES[0]
+        self.measured(empty(), published_run.TITLES).save(self.file)
+        later = dataclasses.replace(empty(), date="2030-01-03")
+        run = self.measured(published_run.reopened(self.file, later, [first]), [first], value=7)
+        self.assertEqual([row.values["Quorate"] for row in run.rows if row.scenario == first],
+                         [[7]])
+        self.assertEqual(run.date, "2030-01-02 to 2030-01-03")
+
+    def test_a_repeated_row_runs_with_the_other_steps_of_its_scenario(self):
+        self.assertEqual(self.parts("memory of a member")[0], cluster_rows.SCENARIOS[:1])
+        self.assertEqual(self.parts("cadence", "v2 on", "store of 8 GB")[1], [])
+
+    def test_a_part_of_other_programs_or_another_machine_is_refused(self):
+        def reopen(**changes):
+            published_run.reopened(self.file, dataclasses.replace(empty(), **changes), [])
+        self.assertRaisesRegex(SystemExit, "there is no", reopen)
+        empty().save(self.file)
+        reopen(hardware="2 cores; a write and sync takes 0.3 ms")
+        for changes in ({"programs": ["e1", "a2"]}, {"programs": ["e2", "a1"]},
+                        {"hardware": "4 cores; a write and sync takes 0.2 ms"}):
+            self.assertRaisesRegex(SystemExit, "the same programs and machine", reopen, **changes)
 
 
 class Chart(unittest.TestCase):
@@ -232,25 +307,6 @@ class Chart(unittest.TestCase):
         for each in texts:
             self.assertLess(float(each.get("x")), WIDTH)
             self.assertLess(float(each.get("y")), float(self.svg.get("height")))
-
-
-class Sizes(unittest.TestCase):
-    def setUp(self):
-        self.results = empty()
-        for section, etcd, quorate in (("10 keys", 100, 400), ("100 keys", 50, 300)):
-            for name in (READS, LISTS):
-                add(self.results, name, "/s", [etcd], [quorate], section=section)
-
-    def test_the_table_has_two_columns_for_each_size(self):
-        lines = size_page.table_of(self.results).splitlines()
-        self.assertTrue(lines[0].endswith("| etcd, 10 keys | Quorate | etcd, 100 keys | Quorate |"))
-        self.assertEqual(lines[2], f"| {READS} | /s | 100 | 400 (4.0×) | 50.0 | 300 (6.0×) |")
-
-    def test_the_heights_of_the_points_are_in_proportion_to_the_rates(self):
-        svg = ElementTree.fromstring(size_page.chart_of(self.results))
-        heights = [size_page.PLOT_BOTTOM - int(each.get("cy")) for each in svg.iter(f"{SVG}circle")]
-        for height, rate in zip(heights, (100, 50, 400, 300) * 2, strict=True):
-            self.assertAlmostEqual(height, max(heights) * rate / 400, delta=1)
 
 
 class LongRun(unittest.TestCase):

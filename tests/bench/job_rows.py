@@ -1,6 +1,7 @@
 """An operator's jobs on two shapes of a store, each at a usual size and at ten times that.
 
-A small put runs beside each job, every 50 ms. The largest store needs 40 GB of disk."""
+A small put runs beside each job, every 50 ms. Only the usual sizes on one server are published.
+The largest store needs 40 GB of disk."""
 
 import contextlib
 import os
@@ -20,18 +21,14 @@ from scenario import Bench, Outcome, Scenario, Step
 from servers import TIMEOUT, Failure, wait_for
 from support.encoding import b64, key_value
 
-STORES = {
-    "1 million keys": Store(1_000_000, 100, puts_per_txn=125),
-    "10 million keys": Store(10_000_000, 100, puts_per_txn=125),
-    "0.8 GB": Store(53_000, 15_000, puts_per_txn=20),
-    "8 GB": Store(530_000, 15_000, puts_per_txn=20),
-}
-SECTIONS = tuple(f"store of {size}" for size in STORES)
-CLUSTER_SECTIONS = tuple(f"cluster of {size}" for size in STORES)
+USUAL_STORES = {"1 million keys": Store(1_000_000, 100, puts_per_txn=125),
+                "0.8 GB": Store(53_000, 15_000, puts_per_txn=20)}
+LARGE_STORES = {"10 million keys": Store(10_000_000, 100, puts_per_txn=125),
+                "8 GB": Store(530_000, 15_000, puts_per_txn=20)}
 WAIT = "longest wait of a put"
 PAUSE_SECONDS = 0.05
 QUOTA_SHARE = 0.7
-REWRITTEN_SHARE = 0.4  # of the number of keys, in each pass; about what the quota leaves free
+REWRITTEN_SHARE = 0.4  # of the number of keys, in each measured pass
 
 
 def key(number: int) -> str:
@@ -66,6 +63,8 @@ class Jobs:
     command_megabytes: float = 0
 
     def observed(self, name: str, job: Callable[[], object]) -> Iterator[Sample]:
+        """The time ends with the job's response. The put and the costs go on until the members
+        are idle, because a backend writes behind. So a put can wait longer than the job lasts."""
         cluster, leader = self.bench.cluster, self.bench.cluster.leader()
         small = key_value(key(self.keys - 1), "x")  # not in the half that is deleted
         waits: list[float] = []
@@ -176,13 +175,16 @@ class Jobs:
         cluster = self.bench.cluster
         if self.is_etcd:
             return
+        # The last job has compacted, so the ledger, which the quota limits, holds only live data.
         live_bytes = int(cluster.leader().call("maintenance/status", {})["dbSizeInUse"])
         quota = round(live_bytes / QUOTA_SHARE)
         cluster.restart(f"--quota-backend-bytes={quota}", "--auto-compaction-mode=size")
         yield Sample("quota of the rewriting", quota / 1e6, "MB")
+        # The first puts are faster than the server can sustain, because none waits for the
+        # backend's deletions until the rows take 125% of the quota. They may do so once 79% of
+        # the live data is rewritten, so an unmeasured pass rewrites as much as there is.
+        self.fill(self.store, f"--overwrites={self.keys}", "--seed=3")
         puts = f"--overwrites={round(self.keys * REWRITTEN_SHARE)}"
-        # The first pass lives on the free quota, and so is faster than the server can sustain.
-        self.fill(self.store, puts, "--seed=3")
         outcomes: list[Outcome] = []
 
         def overwrite(name: str, *flags: str) -> Iterator[Sample]:
@@ -196,7 +198,7 @@ class Jobs:
 
 
 def scenario(section: str, members: int, store: Store,
-             *parts: Callable[[Jobs], Iterator[Sample]]) -> Scenario:
+             *parts: Callable[[Jobs], Iterator[Sample]], is_published: bool = False) -> Scenario:
     def measure(bench: Bench) -> Iterator[Sample]:
         jobs = Jobs(bench, store)
         jobs.fill(store)
@@ -204,12 +206,15 @@ def scenario(section: str, members: int, store: Store,
             yield from part(jobs)
 
     return Scenario(section, members, [Step("an operator's jobs", measure)], repetitions=1,
-                    is_fresh=True, is_published=members == 1)
+                    is_fresh=True, is_published=is_published)
 
 
-SCENARIOS = [
+# For stores of this size, command_rows.py has the save and the restore.
+SCENARIOS = [scenario(f"store of {size}", 1, store, Jobs.read, Jobs.join, Jobs.delete, Jobs.rewrite,
+                      is_published=True) for size, store in USUAL_STORES.items()]
+LONG_SCENARIOS = [
     *(scenario(f"store of {size}", 1, store, Jobs.read, Jobs.back_up, Jobs.join, Jobs.delete,
-               Jobs.rewrite) for size, store in STORES.items()),
+               Jobs.rewrite) for size, store in LARGE_STORES.items()),
     *(scenario(f"cluster of {size}", 3, store, Jobs.join, Jobs.delete, Jobs.rewrite)
-      for size, store in STORES.items()),
+      for size, store in (USUAL_STORES | LARGE_STORES).items()),
 ]

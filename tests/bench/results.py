@@ -6,6 +6,7 @@ import math
 import statistics
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 # Notes on a sample. One applies to a row if at least half of a server's samples have it.
 SATURATED = "load generator saturated"
@@ -32,7 +33,7 @@ class Row:
     section: str
     name: str
     unit: str
-    is_published: bool
+    scenario: str  # the title of the one that measured it
     # Both by the name of the contender, with one entry for each repetition.
     values: dict[str, list[float]] = field(default_factory=dict)
     notes: dict[str, list[str]] = field(default_factory=dict)
@@ -56,22 +57,21 @@ class Results:
     hardware: str
     is_quick: bool = False
     others_share: float = 0  # of all CPUs, used by other programs during the run
+    programs: list[str] = field(default_factory=list)  # the SHA-256 of each contender's server
     rows: list[Row] = field(default_factory=list)
+    features: list[dict[str, Any]] = field(default_factory=list)  # as breadth_run.py saves them
 
     @property
     def is_loaded(self) -> bool:
         return self.others_share > QUIET_SHARE
 
-    def add(self, section: str, is_published: bool, contender: str, sample: Sample) -> None:
+    def add(self, section: str, scenario: str, contender: str, sample: Sample) -> None:
         row = next((r for r in self.rows if (r.section, r.name) == (section, sample.name)), None)
         if row is None:
-            row = Row(section, sample.name, sample.unit, is_published)
+            row = Row(section, sample.name, sample.unit, scenario)
             self.rows.append(row)
         row.values.setdefault(contender, []).append(sample.value)
         row.notes.setdefault(contender, []).append(sample.note)
-
-    def published(self) -> "Results":
-        return dataclasses.replace(self, rows=[row for row in self.rows if row.is_published])
 
     def sections(self) -> dict[str, list[Row]]:
         out: dict[str, list[Row]] = {}
@@ -80,16 +80,11 @@ class Results:
         return out
 
     def has_same_subject(self, other: "Results") -> bool:
-        """True if both runs measured the same programs on the same day and kind of machine."""
+        """True if both runs measured the same programs on the same kind of machine. Quorate's
+        program contains its commit, and also differs if the sources had uncommitted changes."""
         def subject(run: Results) -> tuple[object, ...]:
-            return run.versions, run.date, run.hardware.split(";")[0]
+            return run.programs, run.hardware.split(";")[0]
         return subject(self) == subject(other)
-
-    def updated(self, newer: "Results") -> "Results":
-        """These results, with the rows of `newer` in place of those with the same names."""
-        rows = {(row.section, row.name): row for row in self.rows + newer.rows}
-        return dataclasses.replace(self, rows=list(rows.values()),
-                                   others_share=max(self.others_share, newer.others_share))
 
     def save(self, path: Path) -> None:
         path.write_text(json.dumps(dataclasses.asdict(self), indent=1) + "\n", encoding="utf-8")

@@ -120,6 +120,11 @@ class Scenario:
     is_published: bool = True
     is_compared: bool = True  # false: etcd does not run it
 
+    @property
+    def title(self) -> str:
+        """As --only takes it."""
+        return f"{self.section}: {self.steps[0].name}"
+
 
 def shown(scenario: Scenario, sample: Sample) -> Sample:
     """Prints the samples of a scenario that runs once: it takes long, and may fail later."""
@@ -160,7 +165,7 @@ class Runner:
                 if repetition + 1 >= REPETITIONS_MIN and now + (now - begun) > deadline:
                     break
         for name, sample in itertools.chain(*samples.values()):
-            self.results.add(scenario.section, scenario.is_published, name, sample)
+            self.results.add(scenario.section, scenario.title, name, sample)
 
     def _set_up(self, scenario: Scenario, contender: Contender,
                 stack: contextlib.ExitStack) -> Bench:

@@ -1,4 +1,4 @@
-"""The published rows of one server: rates and v2."""
+"""The rates of one server. Those of v2 are not published, because etcd 3.6 has dropped v2."""
 
 import re
 from collections.abc import Iterator, Sequence
@@ -9,7 +9,6 @@ from scenario import Bench, Outcome, Scenario, Step
 from servers import Failure
 
 SECTION = "one server"
-V2_SECTION = "v2 on one server"  # etcd 3.6 has dropped v2, so these rows have their own caption
 LISTS = f"lists of {LIST_KEYS} keys, 6 clients"
 V2_CLIENTS = 50
 V2_KEYS = [f"/v2/keys/services/{n % 10}/{n}" for n in range(1000)]
@@ -53,7 +52,7 @@ SCENARIOS = [
         rate("reads, 300 clients", SMALL, "get", 300, 1.2, is_chief=True),
         rate(LISTS, SMALL, "list", 6, 1.2, is_chief=True),
     ]),
-    Scenario(V2_SECTION, 1, prepare=fill_v2, needs_v2=True, budget_seconds=20, steps=[
+    Scenario("v2 on one server", 1, prepare=fill_v2, needs_v2=True, is_published=False, steps=[
         v2_rate(f"sets, {V2_CLIENTS} clients", "PUT", V2_FORM),
         v2_rate(f"gets, {V2_CLIENTS} clients", "GET"),
     ]),

@@ -41,9 +41,9 @@ def scenario_of(keys: int) -> Scenario:
     """The servers run one after the other, so that each has the whole page cache."""
     store = Store(keys, value_bytes=256, overwrites=keys)
     return Scenario(section_of(keys), 1, [Step("sizes", lambda bench: measure(bench, store))],
-                    store.fill, repetitions=1, is_fresh=True)
+                    store.fill, repetitions=1, is_fresh=True, is_published=False)
 
 
 SCENARIOS = [scenario_of(keys) for keys in SIZES]
 # Only on request, because etcd needs most of 24 GB of memory.
-LARGEST = replace(scenario_of(10_000_000), section="ten million", is_published=False)
+LARGEST = replace(scenario_of(10_000_000), section="ten million")

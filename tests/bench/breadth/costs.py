@@ -1,8 +1,9 @@
 """What one piece of work costs, how two costs compare, and their table."""
 
 import dataclasses
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 from results import number
 
@@ -31,6 +32,14 @@ class Result:
     is_floor: bool
     reference_cost: Cost
 
+    def to_json(self) -> dict[str, Any]:
+        return {"title": self.title(), "ratios": self.ratios(), **dataclasses.asdict(self)}
+
+    @staticmethod
+    def from_json(saved: dict[str, Any]) -> "Result":
+        fields = {each.name: saved[each.name] for each in dataclasses.fields(Result)}
+        return Result(**fields | {name: Cost(**saved[name]) for name in ("cost", "reference_cost")})
+
     def title(self) -> str:
         return f"{self.name} ({self.interface}, {self.size})"
 
@@ -53,6 +62,12 @@ class Result:
 
 def worst_first(results: Iterable[Result]) -> list[Result]:
     return sorted(results, key=lambda result: -result.excess())
+
+
+def summary_of(results: Sequence[Result]) -> str:
+    missed = sum(result.excess() > 1 for result in results)
+    return (f"Of {len(results)} rows, {missed} cost more than etcd, or more than {FLOOR_FACTOR} "
+            "times their floor.\n")
 
 
 def table_of(results: Iterable[Result]) -> str:

@@ -44,13 +44,16 @@ test(
   timeout : 300,
 )
 
+# CI follows each procedure with TLS and a password. The other clusters and cases run on demand.
+recovery_args = ['-B', files('recovery_test.py'), '--server', quorate, '--ctl', quoratectl]
 test(
   'recovery_steps',
   python,
-  args : ['-B', files('recovery_test.py'), '--server', quorate, '--ctl', quoratectl],
+  args : [recovery_args, '-k', '*.Secure*.test_procedure_*'],
   suite : ['slow', 'release'],
-  timeout : 300,
+  timeout : 600,
 )
+test('recovery_matrix', python, args : recovery_args, suite : 'on-demand', timeout : 1800)
 
 # The programs of docs/clients.md. Skipped when the client is not installed.
 foreach name, language : {'python_etcd3_page': 'python', 'npm_etcd3_page': 'js'}

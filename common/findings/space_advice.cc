@@ -47,8 +47,10 @@ const char* size_mode_advice(const ClusterState& state) {
 }
 
 constexpr const char* kLiveDataAdvice =
-    "Live data takes the space, not history. Find it with `quoratectl du` and delete it, or raise "
-    "--quota-backend-bytes.";
+    "Live data takes over half of the quota. Find it with `quoratectl du` and delete some, or "
+    "raise --quota-backend-bytes.";
+constexpr const char* kAlarmEnd =
+    "The alarm ends by itself once the live data has been below 80% of the quota for 20 seconds.";
 
 // Gaps do no harm while there is space.
 Finding repack_finding(const MemberState& member) {
@@ -135,12 +137,13 @@ bool has_space_again(const MemberState& fullest) {
 
 std::string full_store_advice(const ClusterState& state) {
   if (is_full_of_live_data(state)) {
-    return fmt::format("{} Then run `quoratectl alarm disarm`.", kLiveDataAdvice);
+    return fmt::format("{} {} `quoratectl alarm disarm` ends it at once.", kLiveDataAdvice,
+                       kAlarmEnd);
   }
   // A compaction would only cost the history.
   if (compacts_by_size(state)) {
-    return "Find what takes the space with `quoratectl du` and delete it. The alarm ends by itself "
-           "once the live data has been below 80% of the quota for 20 seconds.";
+    return fmt::format("Find what takes the space with `quoratectl du` and delete it. {}",
+                       kAlarmEnd);
   }
   return fmt::format(
       "Find what takes the space with `quoratectl du` and delete it, or raise "

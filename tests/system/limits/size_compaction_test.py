@@ -155,7 +155,7 @@ class SizeCompactionTest(AccessCase):
             if refusal := caller.refusal("KV/Put", key=b"more/%d" % number, value=VALUE):
                 break
         self.assertEqual(refusal, NO_SPACE)
-        self.assertIn("Live data", findings(member)["alarm"])
+        self.assertRegex(findings(member)["alarm"], "Live data .* ends by itself")
         self.assertEqual(caller.call("KV/Range", key=b"heartbeat", revision=2)["kvs"][0]["value"],
                          b"first")
 

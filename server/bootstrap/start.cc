@@ -259,6 +259,7 @@ Beginning Start::found_or_join() {
   std::optional<Beginning> outcome;
   while (!outcome) {
     const Actions actions = bootstrapper.step(probe_now(options, bootstrapper.also_ask()));
+    // The first machine that would become an initial member exits, and the others wait for it.
     if (bootstrapper.report().promise) refuse_ignored_settings(config_);
     if (PosixDisk disk; actions.must_save) save_promise(disk, place_.member, bootstrapper.report());
     publish(bootstrapper.report());

@@ -10,6 +10,15 @@
 //   DIR/member/backup-history the id under which --backup-dir keeps this directory's backups
 //   DIR/member/backup-spool/  backups that wait for --backup-url (server/backup/bucket/spool.h)
 //   DIR/member/snap/db        a link to table.db, which also keeps etcd out (guard.h)
+//
+// These markers in DIR/member tell a start what happened before it:
+//
+//   discovery-ticket   the member waits for discovery, and has never voted (discovery/ticket.h)
+//   founding           the machine's promise during --bootstrap-expect (founding/promise_file.h)
+//   forced             the last start had --force-new-cluster (open/forced_files.h)
+//   restored           the member has not served since its restore (repair/facts.h)
+//   erasing            a `defrag` has not removed all old bytes yet (space/defragmenter.h)
+//   repair-moving, repair-joining   an automatic repair is in progress (repair/set_aside.h)
 #pragma once
 
 #include <filesystem>

@@ -73,6 +73,7 @@ bool is_listing_due(const UploadState& state, bool is_responsible) {
   const auto has_passed = [&](Clock::Steady time) { return check->began < time && time <= now; };
   if (state.lacks_objects() && has_passed(state.bucket.recheck_at)) return true;
   if (state.spool.gap_since && has_passed(*state.spool.gap_since + kPeerWait)) return true;
+  // Only a listing shows that such a fault has ended, so then even an idle member lists often.
   const bool is_suspicious = state.is_inconsistent() || state.bucket.lacks_encryption ||
                              std::ranges::any_of(state.peers.notes, &Note::is_inconsistent) ||
                              (state.progress.snapshot && !restorable(state, state.seen));

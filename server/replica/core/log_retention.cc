@@ -59,6 +59,8 @@ void LogRetention::track_followers() {
   for (const Peer& peer : node.progress()) {
     Follower& follower = follow(peer);
     if (is_active(peer)) follower.active_tick = now;
+    // A follower that falls silent while it catches up counts as absent, and so may need another
+    // snapshot.
     const bool is_silent =
         now - follower.active_tick > 2 * std::uint64_t{core_.config.raft.election_ticks};
     follower.catches_up = (follower.catches_up || peer.state == raft::ProgressState::snapshot) &&

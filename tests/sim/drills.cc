@@ -68,8 +68,17 @@ void Simulation::Drills::await(const std::function<bool()>& is_so, Time most, co
   }
 }
 
+// If a broken link has lost the responses to a snapshot, the follower looks settled. But the leader
+// sends it nothing until the transport reports the failure.
 Member& Simulation::Drills::await_calm() {
-  await([this] { return sim_.is_settled(); }, 600 * kTick, "a cluster without faults settles");
+  const auto is_calm = [this] {
+    const auto takes_snapshot = [](const auto& peer) {
+      return peer.state == raft::ProgressState::snapshot;
+    };
+    return sim_.is_settled() &&
+           std::ranges::none_of(sim_.leader()->node()->progress(), takes_snapshot);
+  };
+  await(is_calm, 600 * kTick, "a cluster without faults settles");
   return *sim_.leader();
 }
 

@@ -106,6 +106,8 @@ void Model::add(Row row) {
   if (row.version > 0) {
     totals_.live_bytes += bytes_of(row);
     totals_.put_bytes += bytes_of(row);
+    totals_.exact_put_bytes +=
+        static_cast<std::int64_t>(row.key.size() + row.value.size() + kRowChargeBytes);
     live_keys_.insert(row.key);
   } else {
     totals_.tombstone_bytes += bytes_of(row);
@@ -232,6 +234,10 @@ std::int64_t Model::live_bytes(std::int64_t revision) const {
 
 std::int64_t Model::put_bytes(std::int64_t revision) const {
   return totals_at_.at(static_cast<std::size_t>(revision)).put_bytes;
+}
+
+std::int64_t Model::exact_put_bytes(std::int64_t revision) const {
+  return totals_at_.at(static_cast<std::size_t>(revision)).exact_put_bytes;
 }
 
 std::int64_t Model::obsolete_bytes(std::int64_t revision) const {

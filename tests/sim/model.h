@@ -62,6 +62,8 @@ class Model {
   // ---- Space. A row counts with its charge.
   [[nodiscard]] std::int64_t live_bytes(std::int64_t revision) const;
   [[nodiscard]] std::int64_t put_bytes(std::int64_t revision) const;  // of all puts up to it
+  // The same without the rounding of large charges.
+  [[nodiscard]] std::int64_t exact_put_bytes(std::int64_t revision) const;
   // What compactions up to this revision free.
   [[nodiscard]] std::int64_t obsolete_bytes(std::int64_t revision) const;
   // The newest revision up to this one that has deleted a key. 0: there is none.
@@ -73,6 +75,7 @@ class Model {
   struct Totals {
     std::int64_t live_bytes = 0;
     std::int64_t put_bytes = 0;
+    std::int64_t exact_put_bytes = 0;
     std::int64_t tombstone_bytes = 0;
     std::int64_t last_delete = 0;
   };

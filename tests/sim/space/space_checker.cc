@@ -167,7 +167,7 @@ void SpaceChecker::judge_compaction(std::int64_t at) const {
 // Puts that have taken a third of the space that was left are half as large as the space that is
 // still free.
 bool SpaceChecker::have_puts_taken_their_share(std::int64_t since) const {
-  std::int64_t taken = model_.put_bytes(revision()) - model_.put_bytes(since - 1);
+  std::int64_t taken = model_.exact_put_bytes(revision()) - model_.exact_put_bytes(since - 1);
   if (limit_ == Limit::memory && taken > 0) taken += kSlackBytes;  // memory grows in blocks
   return 2 * taken >=
          (limit_ == Limit::memory ? without_slack(use().free_bytes()) : use().free_bytes());

@@ -48,9 +48,7 @@ class OneMember(ConsoleCase):
         self.tab.sees_exactly(".members tr:not(:has(small)) .badge", ["Not started"])
 
 
-class Users(ConsoleCase):
-    names = ("alone",)
-
+class WithUsers(ConsoleCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -63,6 +61,24 @@ class Users(ConsoleCase):
                 cls.ask("auth/user/grant", user=user, role=role)
         cls.ask("auth/enable")
         cls.token = token(cls.member, "root", "root's")
+
+
+class WithoutLeader(WithUsers):
+    names = ("alpha", "beta")
+
+    def test_a_reloaded_page_still_knows_the_users_rights(self):
+        self.open("activity")
+        self.log_in("ann")
+        self.tab.sees_exactly(".feed li a", ["cfg/port"])
+        next(each for each in self.members if each is not self.member).kill()
+        wait_for("the member has no leader", lambda: "leader" not in self.ask("maintenance/status"))
+        self.tab.reload()
+        self.tab.sees(".feed", NOTE)
+        self.tab.sees_exactly(".feed li a", ["cfg/port"])
+
+
+class Users(WithUsers):
+    names = ("alone",)
 
     def test_each_view_says_that_it_has_only_readable_keys(self):
         self.open("cluster")

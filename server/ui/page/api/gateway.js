@@ -8,7 +8,7 @@ const WITHOUT_LEADER = /^(kv\/range|watch|inspect\/(list|overview|activity))$/;
 const REPEATED = /^(kv\/range|inspect\/(list|usage|history)|lease\/(leases|timetolive))$/;
 const STORAGE_KEY = 'quorate-login';
 
-/** @typedef {{user: string, token: string}} Login */
+/** @typedef {{user: string, token: string, rights?: import('./rights.js').Rights}} Login */
 
 /** @type {Login | null} It lasts as long as the browser's tab. */
 let login = JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? 'null');
@@ -56,6 +56,14 @@ export function setLogin(given) {
   login = given;
   forgetRefusals();
   sessionStorage.setItem(STORAGE_KEY, JSON.stringify(given));
+}
+
+/** The login keeps the rights, because a page that loads without a leader cannot read them. */
+export const keptRights = () => login?.rights;
+
+/** @param {string} user  @param {Login['rights']} rights */
+export function keepRights(user, rights) {
+  if (login?.user === user) sessionStorage.setItem(STORAGE_KEY, JSON.stringify({...login, rights}));
 }
 
 /** @param {() => Promise<void>} ask resolves once the user has logged in */

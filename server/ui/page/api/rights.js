@@ -2,16 +2,17 @@
 // ranges only to watch them, and to disable buttons that would fail.
 import {covers, merged, prefixRange, rangeOf} from '../data/ranges.js';
 import {readAuthStatus, readRole, readUser} from './accounts.js';
-import {currentUser, forgetRefusals} from './gateway.js';
+import {currentUser, forgetRefusals, keepRights, keptRights} from './gateway.js';
 import {pulse} from './pulse.js';
 
 /** @typedef {import('../data/ranges.js').Range} Range */
+/** @typedef {{readable: Range[], writable: Range[], isRoot: boolean}} Rights */
 
 const FRESH_MS = 2000;
 const ALL = [prefixRange('')];
 const OF_ROOT = {readable: ALL, writable: ALL, isRoot: true};
 
-let rights = OF_ROOT;
+let rights = keptRights() ?? OF_ROOT;
 /** The state of the users and roles from which `rights` come. */
 let authStatus = '';
 let readAt = -Infinity;
@@ -66,7 +67,8 @@ export function refreshRights() {
   const user = currentUser();
   if (user !== null && performance.now() - readAt >= FRESH_MS) {
     readAt = Infinity;
-    reading = readRights(user).catch(() => {}).then(() => void (readAt = performance.now()));
+    reading = readRights(user).then(() => keepRights(user, rights), () => {})
+      .finally(() => (readAt = performance.now()));
   }
   return reading;
 }

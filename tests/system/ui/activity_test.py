@@ -78,6 +78,19 @@ class Activity(ConsoleCase):
                   if url.endswith("/watch") and "progress_request" not in body]
         self.assertEqual([start for start in starts if start in flood], flood[:1])
 
+    def test_a_gap_that_cannot_be_filled_names_its_cause(self):
+        self.open("activity", folder="large/")
+        self.tab.sees(".feed", "No recent changes")
+        self.tab.click("Live")
+        self.sees_watchers(0)
+        flood = [self.put("large/key", "x" * 1_000_000) for _ in range(55)]
+        self.addCleanup(self.ask, "kv/compaction", revision=flood[-1], physical=True)
+        self.tab.wait("the page knows the newest revision", lambda: flood[-1] == self.tab.run(
+            "import('./api/pulse.js').then(({pulse}) => pulse.overview.revision)"))
+        self.tab.click("Paused")
+        self.tab.sees_exactly(".gap", [
+            "Changes are missing here: they are too large for the console. Use “quoratectl log”."])
+
     def test_times_are_local_or_unknown_and_a_folder_goes_back_to_one(self):
         unknown, first, second = (self.put("when/key", value) for value in ("0", "1", "2"))
         stop(self.member)

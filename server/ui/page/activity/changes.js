@@ -21,7 +21,7 @@ const TYPING_MS = 300;
 const GAPS = {
   flood: 'Changes were skipped here: they came faster than the console could read them.',
   compaction: 'Changes may be missing here: that history has been compacted.',
-  size: 'Older changes are too large for the console to read. Use “quoratectl log”.',
+  size: 'Changes are missing here: they are too large for the console. Use “quoratectl log”.',
 };
 
 /** @param {import('../api/feed.js').Change} change */

@@ -47,6 +47,10 @@ const changesOf = (events) => events.map(changeOf).sort((a, b) => a.revision - b
 /** @param {Change | Gap} item  @returns {number} a gap is newer than the changes of its revision */
 const ageOf = (item) => -item.revision - ('cause' in item ? 0.5 : 0);
 
+/** @param {Change | Gap} item  @param {number} revision */
+const isFloodSince = (item, revision) =>
+  'cause' in item && item.cause === 'flood' && item.revision >= revision;
+
 export class Feed {
   /** @type {(Change | Gap)[]} The newest first. */
   items = [];
@@ -177,13 +181,19 @@ export class Feed {
     while (!skipped.isComplete && !skipped.isTooLarge && hasRoom()) {
       const events = await skipped.next(signal);
       const wasFull = this.items.length === this.limit;
-      this.items = this.items.filter((item) =>
-        !('cause' in item && item.cause === 'flood' && item.revision >= skipped.last));
+      this.items = this.items.filter((item) => !isFloodSince(item, skipped.last));
       this.add(changesOf(events));
       // The list has dropped its oldest changes, and now has room for one again.
       if (wasFull && this.items.length < this.limit) this.searchBeforeOldest();
     }
-    if (!signal.aborted) Object.assign(this, {skipped: null, firstSkipped: Infinity});
+    if (signal.aborted) return;
+    Object.assign(this, {skipped: null, firstSkipped: Infinity});
+    if (!skipped.isComplete && !skipped.isTooLarge) return;
+    // A gap that is left stays for good, so it names what has ended the search.
+    const cause = skipped.isComplete ? 'compaction' : 'size';
+    this.items = this.items.map((item) =>
+      (isFloodSince(item, skipped.oldest - 1) ? {revision: item.revision, cause} : item));
+    this.onChange();
   }
 
   /** @param {AbortSignal} signal */

@@ -2,13 +2,14 @@
 
 import dataclasses
 import subprocess
+import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from kv_steps import p99_sample
 from pod_rows import FIXED_RATE, USUAL, Pods
-from results import OVERLOADED, Sample
+from results import CUT_SHORT, OVERLOADED, Sample
 from scenario import Bench, Outcome, Scenario, Step
 from servers import TIMEOUT, Cluster, Failure, Member
 
@@ -20,6 +21,8 @@ ROLLING = "rolling restart"
 ROLLING_PODS = Pods.of(gigabytes=0.6)
 DOWN_SECONDS = 15
 UP_SECONDS = 2  # from when a member serves until the next one stops
+# Under load, a restarted member may receive one snapshot after another without catching up.
+CATCH_UP_SECONDS_MAX = 60
 # The members have settled if the device gets less than SETTLED_BYTES in SETTLED_SECONDS. That is
 # longer than a backend may lag behind its WAL.
 SETTLED_BYTES, SETTLED_SECONDS = 200_000, 3
@@ -108,8 +111,7 @@ class Load:
 QUIET = Load("quiet cluster", nodes=200, updates_per_second=2, compact_seconds=0, seconds=40)
 STEADY = Load("steady load", nodes=5000, updates_per_second=FIXED_RATE, compact_seconds=10,
               seconds=20)
-# On two cores, the steady load can saturate etcd. Its latency would then measure only its queue,
-# and a restarted member of etcd may receive one snapshot after another without catching up.
+# On two cores, the steady load can saturate etcd. Its latency would then measure only its queue.
 HALF_STEADY = Load("half the steady load", nodes=STEADY.nodes // 2,
                    updates_per_second=FIXED_RATE // 2, compact_seconds=10, seconds=20)
 CADENCE = Load("five-minute cycle", nodes=800, updates_per_second=50, compact_seconds=300,
@@ -127,9 +129,10 @@ def snapshots_received(member: Member) -> float:
     return member.metric("etcd_network_snapshot_receive_success") or 0
 
 
-def restart_in_turn(bench: Bench) -> tuple[float, float]:
+def restart_in_turn(bench: Bench, end_load: Callable[[], None]) -> tuple[float, float]:
     """Returns the longest time from a start to a linearizable read, and the number of snapshots.
-    The leader goes last, so that each run has one change of the leader."""
+    The leader goes last, so that each run has one change of the leader. A member that
+    does not catch up in time ends the load and the restarts."""
     members, leader = bench.cluster.members, bench.cluster.leader()
     slowest, snapshots = 0.0, -sum(map(snapshots_received, members))
     time.sleep(UP_SECONDS * bench.effort.time)
@@ -139,8 +142,15 @@ def restart_in_turn(bench: Bench) -> tuple[float, float]:
         time.sleep(DOWN_SECONDS * bench.effort.time)
         begun = time.monotonic()
         member.spawn_in(members)
-        member.await_ready()
+        limit = threading.Timer(CATCH_UP_SECONDS_MAX, end_load)
+        limit.start()
+        try:
+            member.await_ready()
+        finally:
+            limit.cancel()
         slowest = max(slowest, time.monotonic() - begun)
+        if slowest >= CATCH_UP_SECONDS_MAX:
+            break
         time.sleep(UP_SECONDS * bench.effort.time)
     return slowest, snapshots + sum(map(snapshots_received, members))
 
@@ -153,7 +163,7 @@ def measure_rolling_restart(bench: Bench) -> Iterator[Sample]:
         try:
             if not load.stdout.readline():
                 raise Failure("the load did not begin")
-            slowest, snapshots = restart_in_turn(bench)
+            slowest, snapshots = restart_in_turn(bench, load.terminate)
             load.terminate()
             got = Outcome(load.communicate(timeout=TIMEOUT)[0], 0, 0, "")
         finally:
@@ -163,10 +173,11 @@ def measure_rolling_restart(bench: Bench) -> Iterator[Sample]:
     # An update that takes effect despite its error also fails the object's next comparison.
     if got["missed"] or got["failed"] > 2 * got["errors"]:
         raise Failure(f"comparisons failed, or watchers missed events: {got.output}")
-    yield Sample(f"{ROLLING}: slowest member serves", slowest, "s")
-    yield Sample(f"{ROLLING}: slowest write", max(got["max"], got["pod_max"]) * 1e3, "ms")
-    yield Sample(f"{ROLLING}: snapshots sent", snapshots, "count")
-    yield Sample(f"{ROLLING}: failed requests", got["errors"], "count")
+    note = CUT_SHORT if slowest >= CATCH_UP_SECONDS_MAX else ""
+    yield Sample(f"{ROLLING}: slowest member serves", slowest, "s", note)
+    yield Sample(f"{ROLLING}: slowest write", max(got["max"], got["pod_max"]) * 1e3, "ms", note)
+    yield Sample(f"{ROLLING}: snapshots sent", snapshots, "count", note)
+    yield Sample(f"{ROLLING}: failed requests", got["errors"], "count", note)
 
 
 def measure_written(bench: Bench) -> Iterator[Sample]:

@@ -13,7 +13,8 @@ import job_rows
 import zone_rows
 from breadth import costs
 from chart import chart_of
-from results import OVERLOADED, SATURATED, STALLED, Results, Row, median_with_spread, comparison_of
+from results import (CUT_SHORT, OVERLOADED, SATURATED, STALLED, Results, Row, comparison_of,
+                     median_with_spread)
 
 ROOT = Path(__file__).resolve().parents[2]
 ALL, SHORT = ROOT / "docs/performance.md", ROOT / "README.md"
@@ -27,11 +28,13 @@ OWN_MARKERS = {command_rows.SECTION: "commands", cost_rows.SECTION: "costs",
 LOSS = re.compile(r" worse \|")  # a clear one; the jobs are single runs, and have no verdict
 WORST_FEATURES = 10
 
-MARKS = {SATURATED: "†", OVERLOADED: "‡", STALLED: "§"}
+MARKS = {SATURATED: "†", OVERLOADED: "‡", STALLED: "§", CUT_SHORT: "¶"}
 FOOTNOTES = {
     "†": "The load generator was saturated, so the server may be faster than this.",
     "‡": "The server did not keep up with the fixed rate, so the row has no ratio.",
     "§": "In at least one run, the machine itself stalled for half of that run's figure or longer.",
+    "¶": f"A restarted member did not serve within {cost_rows.CATCH_UP_SECONDS_MAX} s, so the load "
+         "and the restarts ended early. The figure is a lower bound.",
 }
 
 

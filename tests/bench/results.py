@@ -11,6 +11,7 @@ from typing import Any
 # Notes on a sample. One applies to a row if at least half of a server's samples have it.
 SATURATED = "load generator saturated"
 OVERLOADED = "overloaded"
+CUT_SHORT = "a member did not catch up"
 # This note applies if any sample has it, because it explains the row's highest figure.
 STALLED = "the machine stalled"
 

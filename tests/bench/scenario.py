@@ -177,6 +177,9 @@ class Runner:
                              scenario.round_trip_ms)
         cluster.start(*(["--enable-v2=true"] if scenario.needs_v2 else []))
         bench = Bench(cluster, self.generator, self.quoratectl, self.effort)
-        scenario.prepare(bench)
+        try:
+            scenario.prepare(bench)
+        except Failure as failure:
+            raise Failure(f"{contender.name} was not prepared: {failure}") from failure
         cluster.settle()
         return bench
